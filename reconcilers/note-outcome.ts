@@ -22,7 +22,7 @@ import { noteWrite } from './plan/settings/config-files.ts';
 import { noteAcceptedConfig, noteRefusedConfig } from './plan/settings/redis-config.ts';
 import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isPermanent } from './transition/failed-attempt.ts';
-import { type CompletedStep, isAliveThere, noteProgress, withProgress } from './transition/progress.ts';
+import { type CompletedStep, isAliveThere, noteProgress, withOpened } from './transition/progress.ts';
 
 // Refusals from controller/adapters/redis/refusals.ts: Redis rejects a value, or a snapshot is still being written.
 const invalidSetting = 'InvalidSetting';
@@ -35,9 +35,7 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, st
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
     const { isChangeInDoubt, ...rest } = memory;
     const withoutDoubt = isChangeInDoubt === true ? rest : memory;
-    return action.opens === true
-      ? withProgress(withoutDoubt, action.status.transition, endedAt)
-      : withoutDoubt;
+    return action.opens === true ? withOpened(withoutDoubt, action.status.transition, endedAt) : withoutDoubt;
   }
   const withEffect = noteEffect(
     noteNewerEpoch(notePromotion(memory, action, outcome), action, outcome),

@@ -15,12 +15,7 @@ export const busyScript = (name: string): Wording => ({
 });
 
 const texts = {
-  unverified: ({ name }, { status }) => ({
-    fact:
-      status.transition === undefined
-        ? `${name} has restarted, and a replica may have newer data.`
-        : `${name} is back, but it may have been replaced.`,
-  }),
+  unverified: ({ name }) => ({ fact: `${name} has restarted, and a replica may have newer data.` }),
   restartedStale: ({ name }) => ({
     fact: `${name} restarted without data that its replica still has.`,
     why: `Copying from ${name} now would destroy that data.`,

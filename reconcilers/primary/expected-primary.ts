@@ -1,5 +1,12 @@
 import type { Transition } from '../../crd/status.ts';
-import { isClosedSinceStart, isClosedToWrites, refusesAll, refusesAlone } from '../facts/closed-to-writes.ts';
+import { repliesWithRejection, runsButRejectsUs } from '../facts/clients/turned-away.ts';
+import {
+  isClosedSinceStart,
+  isClosedToWrites,
+  isFenced,
+  refusesAll,
+  refusesAlone,
+} from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import {
   askedEpoch,
@@ -58,13 +65,13 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
   // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came too late.
-  const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
+  const wasFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
     .map((node) => ({
       node: node.name,
-      writers: writersSince(pastOf(group), node, { data, run: memory.run, isFenced }),
+      writers: writersSince(pastOf(group), node, { data, run: memory.run, isFenced: wasFenced }),
     }))
     .filter(({ writers }) => writers !== undefined);
   const [first, second] = branches;
@@ -109,7 +116,20 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
   if (planned) return !oldRemains && progress?.handedOver === true;
   // This process promoted the new primary, and it is unreachable just now. Clients may have written to it
   // already, so the old primary must not be primary again, even if it is back.
-  return progress?.promotedAt !== undefined && to.data === undefined;
+  return to.data === undefined && (progress?.promotedAt !== undefined || mayServeUnseen(group, transition));
+}
+
+/**
+ * True if a failover may have promoted its target, which runs but rejects the controller, as at maxclients. Nothing
+ * could demote it. An old primary that accepts writes already is left to its clients.
+ */
+function mayServeUnseen(group: GroupFacts, { kind, from, to }: Transition): boolean {
+  const { progress } = group;
+  if (kind !== 'Failover' || (progress?.isFromStart === true && progress.unknowns === 0)) return false;
+  const old = from === undefined ? undefined : nodeOf(group, from).primary;
+  if (old !== undefined && !isFenced(old)) return false;
+  const target = nodeOf(group, to);
+  return repliesWithRejection(target.redis) || runsButRejectsUs(target);
 }
 
 /** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */

@@ -1,11 +1,9 @@
 /** Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses it too. */
 
 import type { Fault } from '../../crd/status/internal-status.ts';
-import type { Status, Transition } from '../../crd/status.ts';
+import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import { repliesWithRejection, runsButRejectsUs } from '../facts/clients/turned-away.ts';
-import { isFenced, refusesAlone } from '../facts/closed-to-writes.ts';
-import { nodeOf } from '../facts/derive.ts';
+import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
@@ -112,8 +110,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const { status } = group;
   const { name, primary, replica, memory } = node;
   if (memory.run === undefined || status.currentPrimary !== name) return undefined;
-  if (status.transition !== undefined) return waitForTarget(group, node, status.transition);
-  if (isDataAccepted(group, name)) return undefined;
+  if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
   const waitFor = (awaited: NodeFacts, data: ServerView): Advice | undefined => {
     const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
@@ -148,24 +145,6 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
   return waitFor(awaited, primary);
-}
-
-/**
- * The target of an unfinished failover may serve clients while it rejects the controller, as at maxclients. Nothing
- * could demote it, so not even `accept-data-of` opens the old primary. One that is open already is left to its clients.
- */
-function waitForTarget(group: GroupFacts, { primary }: NodeFacts, open: Transition): Advice | undefined {
-  // `progress` covers one epoch, and a new controller raises that. A known promotion does not get here.
-  const knowsEveryStep = group.progress?.unknowns === 0 && open.fromEpoch === open.epoch - 1;
-  const mayBePromoted = open.kind === 'Failover' && !knowsEveryStep;
-  const target = nodeOf(group, open.to);
-  const mayServe = repliesWithRejection(target.redis) || runsButRejectsUs(target);
-  if (!mayBePromoted || !mayServe || !isFenced(primary)) return undefined;
-  return worded({
-    why: `${open.to} rejects the controller's connection, so its role is unknown.`,
-    step: `Check maxclients, the password and any tunnel on ${open.to}.`,
-    more: 'If it is still a replica, stopping its Redis also ends the wait.',
-  });
 }
 
 /** True if the node is unreachable, and may have newer data than the restarted primary. */

@@ -51,8 +51,8 @@ reasons:
       left: a node that is only unreachable
       ground: unproved
   PrimaryUnverified:
-    meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync. It also waits while the target of an unfinished failover rejects its connection.
-    remedy: Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait, except for such a target.
+    meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync.
+    remedy: Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait.
     advice: judgement
     repaired:
       fully: compares the data, and continues with the newer

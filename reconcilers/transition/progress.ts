@@ -46,6 +46,15 @@ export function withProgress(memory: Memory, open: Transition | undefined, now: 
   return { ...memory, progress: withFields(progress, { detectedAt }) };
 }
 
+/** Begins the progress of a change that this process has just recorded: a new one, or an open one under a new epoch. */
+export function withOpened(memory: Memory, open: Transition | undefined, now: number): Memory {
+  const begun = withProgress(memory, open, now);
+  const isNew = open !== undefined && open.epoch === open.fromEpoch + 1;
+  return isNew && begun.progress !== undefined
+    ? { ...begun, progress: { ...begun.progress, isFromStart: true } }
+    : begun;
+}
+
 function advance(before: Progress, action: Effect, outcome: Outcome, now: number): Progress {
   const fenceFailed = action.kind === 'fence' && outcome.kind !== 'done' && !isAliveThere(outcome);
   const progress = fenceFailed ? { ...before, failedFences: (before.failedFences ?? 0) + 1 } : before;

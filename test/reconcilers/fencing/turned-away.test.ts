@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
@@ -12,7 +11,7 @@ import { noteProbe } from '../../../reconcilers/note-probe.ts';
 import { killsAfterFailedStop, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
 import { withoutNodeFields } from '../../../reconcilers/transition/progress.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import { endProcess, isShut, startProcess, takesWrites } from '../../support/node/server.ts';
+import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
@@ -321,67 +320,4 @@ test("after any node has rejected the credentials, no promotion counts on the wa
   assert.equal(waitsInPartition({ ct100: full }), false);
   assert.equal(waitsInPartition({ ct100: { ...wrongPassword, host } }), true);
   assert.equal(waitsInPartition({ ct100: full, ct101: wrongPassword }), true);
-});
-
-/** The controller dies right after it has promoted b. Then a starts again, and b rejects the next controller. */
-async function promotedUnseen(): Promise<SimGroup> {
-  const group = await groupWithWatchdog();
-  const { world } = group;
-  await fill(group, 'b');
-  endProcess(world.get('a'), 'crashed', world.now);
-  for (let pass = 0; pass < 20 && world.get('b').role !== 'primary'; pass += 1) {
-    world.advance(500);
-    await group.pass();
-  }
-  assert.deepEqual([world.get('b').role, group.status.currentPrimary], ['primary', 'a']);
-  group.restart();
-  startProcess(world.get('a'), world.now);
-  return group;
-}
-
-test('an old primary stays closed while a successor that may have been promoted turns the controller away', async () => {
-  const group = await promotedUnseen();
-  const { world } = group;
-  const afterPass = () => assert.ok(!takesWrites(world.get('a'), world.now), 'both accept writes');
-  await runLoop(group, 100, { afterPass });
-  world.cut('b', '@host', true);
-  await runLoop(group, 5, { afterPass });
-  world.cut('b', '@host', false);
-  await runLoop(group, 100, { afterPass });
-  assert.ok(takesWrites(world.get('b'), world.now));
-  assert.match(
-    group.condition('Ready')?.message ?? '',
-    /may have been replaced.*b rejects.*Check maxclients/,
-  );
-  world.get('b').isFull = false;
-  assert.ok(await group.settle());
-  assert.equal(group.status.currentPrimary, 'b');
-});
-
-test('the wait for a successor that turns the controller away ends with its stop, not with accept-data-of', async () => {
-  const group = await promotedUnseen();
-  const { world } = group;
-  await runLoop(group, 5);
-  group.annotations = { [acceptDataOfAnnotation]: `a@${group.status.epoch}` };
-  await runLoop(group, 5);
-  assert.ok(!takesWrites(world.get('a'), world.now));
-  endProcess(world.get('b'), 'stopped', world.now);
-  await runLoop(group, 5);
-  assert.ok(takesWrites(world.get('a'), world.now));
-});
-
-test('a controller whose promotion was refused does not wait for a target that turns it away', async () => {
-  const group = await groupWithWatchdog();
-  const { world } = group;
-  world.refuseRoles.add('b');
-  endProcess(world.get('a'), 'crashed', world.now);
-  await runLoop(group, 30);
-  assert.equal(group.status.transition?.to, 'b');
-  world.get('b').isFull = true;
-  world.cut('@', 'b', true);
-  await runLoop(group, 2);
-  world.cut('@', 'b', false);
-  if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
-  await runLoop(group, 100);
-  assert.ok(takesWrites(world.get('a'), world.now));
 });

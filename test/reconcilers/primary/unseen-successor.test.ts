@@ -1,0 +1,89 @@
+// The target of a failover may be serving clients while the controller cannot see its role.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
+import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { runLoop } from '../../support/world/sim-steps.ts';
+
+async function groupWithWatchdog(names = ['a', 'b']): Promise<SimGroup> {
+  const group = new SimGroup(names, 15);
+  for (const machine of group.world.machines.values()) machine.stopsRedis = true;
+  for (const server of group.world.servers.values()) server.hook = { journal: [] };
+  assert.ok(await group.settle());
+  group.world.write();
+  await runLoop(group, 2);
+  return group;
+}
+
+const writable = ({ world }: SimGroup): string[] =>
+  [...world.servers.values()].filter((server) => takesWrites(server, world.now)).map(({ name }) => name);
+
+/** a crashes, and the controller dies right after it has promoted b. b rejects the next controller. */
+async function promotedUnseen(names?: string[]): Promise<SimGroup> {
+  const group = await groupWithWatchdog(names);
+  const { world } = group;
+  world.get('b').isFull = true;
+  await runLoop(group, 2);
+  endProcess(world.get('a'), 'crashed', world.now);
+  for (let pass = 0; pass < 20 && world.get('b').role !== 'primary'; pass += 1) {
+    world.advance(500);
+    await group.pass();
+  }
+  assert.deepEqual([world.get('b').role, group.status.currentPrimary], ['primary', 'a']);
+  group.restart();
+  return group;
+}
+
+test('an old primary stays closed while a successor that may have been promoted turns the controller away', async () => {
+  const group = await promotedUnseen();
+  const { world } = group;
+  startProcess(world.get('a'), world.now);
+  const afterPass = () => assert.ok(!takesWrites(world.get('a'), world.now), 'both accept writes');
+  await runLoop(group, 100, { afterPass });
+  world.cut('b', '@host', true);
+  await runLoop(group, 5, { afterPass });
+  world.cut('b', '@host', false);
+  await runLoop(group, 100, { afterPass });
+  assert.ok(takesWrites(world.get('b'), world.now));
+  assert.match(group.condition('Ready')?.message ?? '', /Redis on b cannot be used.*end some clients there/);
+  world.get('b').isFull = false;
+  assert.ok(await group.settle());
+  assert.equal(group.status.currentPrimary, 'b');
+});
+
+test('the wait for a successor that turns the controller away ends with its stop, not with accept-data-of', async () => {
+  const group = await promotedUnseen();
+  const { world } = group;
+  startProcess(world.get('a'), world.now);
+  await runLoop(group, 5);
+  group.annotations = { [acceptDataOfAnnotation]: `a@${group.status.epoch}` };
+  await runLoop(group, 5);
+  assert.ok(!takesWrites(world.get('a'), world.now));
+  endProcess(world.get('b'), 'stopped', world.now);
+  await runLoop(group, 5);
+  assert.ok(takesWrites(world.get('a'), world.now));
+});
+
+test('a controller whose promotion was refused does not wait for a target that turns it away', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  world.refuseRoles.add('b');
+  endProcess(world.get('a'), 'crashed', world.now);
+  await runLoop(group, 30);
+  assert.equal(group.status.transition?.to, 'b');
+  world.get('b').isFull = true;
+  world.cut('@', 'b', true);
+  await runLoop(group, 2);
+  world.cut('@', 'b', false);
+  if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
+  await runLoop(group, 100);
+  assert.ok(takesWrites(world.get('a'), world.now));
+});
+
+test('a third node is not promoted beside a successor that turns the controller away', async () => {
+  const group = await promotedUnseen(['a', 'b', 'c']);
+  group.world.follow(group.world.get('c'), 'a');
+  await runLoop(group, 100, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
