@@ -85,11 +85,17 @@ function fenceLift(
 }
 
 /** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
-function soleAssignedPrimary({ nodes }: GroupFacts): string | undefined {
+function soleAssignedPrimary({ nodes, status }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
     return undefined;
-  return only.host.state === 'answers' && only.host.assignment?.role === 'primary' ? only.name : undefined;
+  const assignment = only.host.state === 'answers' ? only.host.assignment : undefined;
+  if (assignment?.role !== 'primary') return undefined;
+  // A host that missed a failover still has its old role, and the successor may be serving out of sight.
+  const isOutdated = [status.transition, ...(status.history ?? [])].some(
+    (change) => change?.kind === 'Failover' && change.from === only.name && change.epoch > assignment.epoch,
+  );
+  return isOutdated ? undefined : only.name;
 }
 
 function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {

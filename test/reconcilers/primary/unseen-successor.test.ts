@@ -82,8 +82,30 @@ test('a controller whose promotion was refused does not wait for a target that t
   assert.ok(takesWrites(world.get('a'), world.now));
 });
 
+test('a pause does not open the old primary while its successor turns the controller away', async () => {
+  const group = await promotedUnseen();
+  startProcess(group.world.get('a'), group.world.now);
+  await runLoop(group, 5);
+  group.edit({ paused: true });
+  await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
+
 test('a third node is not promoted beside a successor that turns the controller away', async () => {
   const group = await promotedUnseen(['a', 'b', 'c']);
   group.world.follow(group.world.get('c'), 'a');
   await runLoop(group, 100, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
+
+test('a pause does not open a replaced primary for the role that its host had before the failover', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  world.power('a', false);
+  await runLoop(group, 60);
+  assert.deepEqual([group.status.currentPrimary, group.status.transition], ['b', undefined]);
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  world.cut('@', 'b', true);
+  world.power('a', true);
+  if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
+  await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
 });
