@@ -74,15 +74,18 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
 }
 
 /** Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another agent. */
-function fenceLift(
-  group: GroupFacts,
-  { current, settled, blocked }: PrimaryVerdict,
-): EffectOf<'applyConfig'> | undefined {
+function fenceLift(group: GroupFacts, verdict: PrimaryVerdict): EffectOf<'applyConfig'> | undefined {
+  const { settled, blocked } = verdict;
+  const current = stayingPrimary(group, verdict);
   const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
   const primary =
     (isIdle ? soleAssignedPrimary(group) : undefined) ?? (settled || isIdle ? current : undefined);
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
+
+/** Returns the primary, unless a recorded failover is still due to replace it, which would lose its new writes. */
+const stayingPrimary = ({ status }: GroupFacts, { current, change }: PrimaryVerdict): string | undefined =>
+  status.transition?.kind === 'Failover' && change?.how === 'promote' ? undefined : current;
 
 /** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
 function soleAssignedPrimary({ nodes, status }: GroupFacts): string | undefined {
@@ -103,7 +106,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
   // safeguard: paused
-  if (spec.paused) return pausedPlan(group, current, lift);
+  if (spec.paused) return pausedPlan(group, stayingPrimary(group, verdict), lift);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return steadyStatePlan(group, nodeOf(group, current), lift);
   // From here on, no primary is confirmed and none can be promoted yet. `group.held`: units stopped by

@@ -1,5 +1,5 @@
 import type { Transition } from '../../crd/status.ts';
-import { repliesWithRejection, runsButRejectsUs } from '../facts/clients/turned-away.ts';
+import { repliesWithRejection } from '../facts/clients/turned-away.ts';
 import {
   isClosedSinceStart,
   isClosedToWrites,
@@ -18,7 +18,7 @@ import {
   othersThan,
 } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
-import type { ReplicaView } from '../facts/observation.ts';
+import { type ReplicaView, redisUnitOn } from '../facts/observation.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
@@ -124,12 +124,11 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
  * could demote it. An old primary that accepts writes already is left to its clients.
  */
 function mayServeUnseen(group: GroupFacts, { kind, from, to }: Transition): boolean {
-  const { progress } = group;
-  if (kind !== 'Failover' || (progress?.isFromStart === true && progress.unknowns === 0)) return false;
+  if (kind !== 'Failover' || group.progress?.isUnpromoted === true) return false;
   const old = from === undefined ? undefined : nodeOf(group, from).primary;
   if (old !== undefined && !isFenced(old)) return false;
-  const target = nodeOf(group, to);
-  return repliesWithRejection(target.redis) || runsButRejectsUs(target);
+  const { redis, host, memory } = nodeOf(group, to);
+  return repliesWithRejection(redis) || (memory.turnsAway === true && redisUnitOn(host)?.state === 'running');
 }
 
 /** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */

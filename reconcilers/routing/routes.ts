@@ -139,9 +139,12 @@ function incumbentPrimary(
   if (!goesByRoles && (mayBePrimary || inFailover)) return last;
   if (lastNode?.role === 'primary') return last;
   // While `last` may still be a primary, neither a fenced node nor a known extra primary counts as its successor.
+  // In a failover, a fenced node is the one that is being replaced.
   const [other, second] = roles.filter(
     ({ name, role, isFenced }) =>
-      role === 'primary' && !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),
+      role === 'primary' &&
+      !(inFailover && isFenced) &&
+      !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),
   );
   if (other !== undefined && second === undefined) return other.name;
   return mayBePrimary ? last : undefined;

@@ -30,7 +30,9 @@ export function noteProgress(
   // A failed power check, power-on or power-off does not count as a failure of the change, since no step depends on it.
   if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return memory;
   if (isPowerOff(action) && outcome.kind !== 'done') return memory;
-  return { ...memory, progress: advance(progress, action, outcome, endedAt) };
+  const mayPromote = action.kind === 'promote' && outcome.kind !== 'refused';
+  const before = mayPromote ? withFields(progress, { isUnpromoted: undefined }) : progress;
+  return { ...memory, progress: advance(before, action, outcome, endedAt) };
 }
 
 export function withProgress(memory: Memory, open: Transition | undefined, now: number): Memory {
@@ -51,7 +53,7 @@ export function withOpened(memory: Memory, open: Transition | undefined, now: nu
   const begun = withProgress(memory, open, now);
   const isNew = open !== undefined && open.epoch === open.fromEpoch + 1;
   return isNew && begun.progress !== undefined
-    ? { ...begun, progress: { ...begun.progress, isFromStart: true } }
+    ? { ...begun, progress: { ...begun.progress, isUnpromoted: true } }
     : begun;
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
+import { routesOf } from '../../../reconcilers/routing/routes.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
@@ -108,4 +109,70 @@ test('a pause does not open a replaced primary for the role that its host had be
   world.power('a', true);
   if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
   await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
+
+test('the old primary stays closed beside a successor that drops TLS connections', async () => {
+  const group = await promotedUnseen();
+  group.world.get('b').hasTls = true;
+  startProcess(group.world.get('a'), group.world.now);
+  await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
+
+test('a timeout of a successor that turned the controller away does not open the old primary', async () => {
+  const group = await promotedUnseen();
+  const afterPass = () => assert.deepEqual(writable(group), ['b']);
+  startProcess(group.world.get('a'), group.world.now);
+  await runLoop(group, 5);
+  group.world.cut('@', 'b', true);
+  await runLoop(group, 2, { afterPass });
+  group.world.cut('@', 'b', false);
+  await runLoop(group, 20, { afterPass });
+});
+
+test('an unknown outcome of the fence is no reason to wait for a target that was never promoted', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  world.hang('a');
+  group.meddling.unknowns.push(...Array(9).fill({ node: 'a', applied: true }));
+  for (let pass = 0; pass < 60 && group.status.transition === undefined; pass += 1) {
+    world.advance(500);
+    await group.pass();
+  }
+  group.meddling.unknowns.length = 0;
+  assert.deepEqual([group.status.transition?.to, world.get('b').role], ['b', 'replica']);
+  world.get('b').isFull = true;
+  world.cut('@', 'b', true);
+  await group.pass();
+  world.cut('@', 'b', false);
+  await runLoop(group, 20);
+  if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
+  await runLoop(group, 200);
+  assert.deepEqual(writable(group), ['a']);
+});
+
+test('a pause does not open a primary whose writes the recorded failover would lose on resume', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  world.refuseRoles.add('b');
+  endProcess(world.get('a'), 'crashed', world.now);
+  await runLoop(group, 2);
+  assert.equal(group.status.transition?.to, 'b');
+  group.edit({ paused: true });
+  world.refuseRoles.clear();
+  startProcess(world.get('a'), world.now);
+  await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), []) });
+  assert.match(group.condition('Ready')?.message ?? '', /b would take over from a now.*understudy resume/);
+  group.edit({ paused: false });
+  assert.ok(await group.settle());
+  assert.deepEqual(world.writesOn('b'), [...world.acknowledged]);
+});
+
+test('while a failover is paused, clients are not sent to the closed old primary', async () => {
+  const group = await promotedUnseen();
+  startProcess(group.world.get('a'), group.world.now);
+  await runLoop(group, 5);
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  const probe = (await group.situation()).observation.nodes;
+  assert.equal(routesOf({ spec: group.spec, status: group.status, probe }).primary, undefined);
 });
