@@ -108,7 +108,7 @@ function allUnreachable({ name }: NodeFacts, { nodes }: GroupFacts): Wording {
   if (standbys.some(({ data }) => data !== undefined))
     return {
       fact: `${name} is unreachable.`,
-      why: 'No standby replicates from it, so none can confirm that or take over.',
+      why: 'No standby replicates from it, so none can confirm a failure or take over.',
     };
   return {
     fact: `${name} and ${forCount(standbys.length, 'its standby are both', 'its standbys are all')} unreachable.`,

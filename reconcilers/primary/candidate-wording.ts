@@ -4,6 +4,7 @@ import { plural } from '../../crd/plural.ts';
 import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { whyNoResync } from '../facts/causes/resync-wait.ts';
+import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { keepInConfig, redisCommand } from '../facts/redis-command.ts';
@@ -59,10 +60,13 @@ export function priorityZero({ group, node }: Pair): Finding {
   });
 }
 
-export const notReplica = ({ node, from }: Pair): Finding => ({
-  reason: Reason.CandidateNotReplica,
-  message: `${node.name} is not a replica of ${from.name}.`,
-});
+export function notReplica({ node, from }: Pair): Finding {
+  const reason = Reason.CandidateNotReplica;
+  const fact = `${node.name} is not a replica of ${from.name}.`;
+  if (node.primary === undefined || !isClosedSinceStart(node.primary)) return { reason, message: fact };
+  const why = 'It has restarted as a primary, and refuses all writes because its data may be outdated.';
+  return worded({ reason, fact, why, step: 'Do not open it by hand.' });
+}
 
 export const lacksLostData = ({ node, from }: Pair): Finding => ({
   reason: Reason.CandidateHistoryUnknown,

@@ -4,6 +4,7 @@ import type { Status } from '../../crd/status.ts';
 import { joined, say } from '../facts/advice.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { redisUnitOn } from '../facts/observation.ts';
 import { confirmOff, understudy } from '../facts/operator-command.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
@@ -37,6 +38,12 @@ export function adviceIfExited(
 }
 
 export function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice {
+  const unit = redisUnitOn(host);
+  if (unit?.state === 'running')
+    return worded({
+      why: `${unit.name} is active on ${name}.`,
+      step: `Check the network and the firewall in front of its port, and whether Redis hangs.`,
+    });
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const other = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (other === undefined || host.state !== 'silent')

@@ -97,7 +97,8 @@ test('a third node is not promoted beside a successor that turns the controller 
   await runLoop(group, 100, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
 });
 
-test('a pause does not open a replaced primary for the role that its host had before the failover', async () => {
+/** a misses the failover to b, and is back during a pause. */
+async function backInPause(isCutOff: boolean): Promise<SimGroup> {
   const group = await groupWithWatchdog();
   const { world } = group;
   world.power('a', false);
@@ -105,10 +106,36 @@ test('a pause does not open a replaced primary for the role that its host had be
   assert.deepEqual([group.status.currentPrimary, group.status.transition], ['b', undefined]);
   group.edit({ paused: true });
   await runLoop(group, 2);
-  world.cut('@', 'b', true);
+  world.cut('@', 'b', isCutOff);
   world.power('a', true);
   if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
+  return group;
+}
+
+const messageOf = ({ status }: SimGroup, wanted: string): string =>
+  status.findings?.find(({ reason }) => reason === wanted)?.message ?? '';
+
+test('a pause does not open a replaced primary for the role that its host had before the failover', async () => {
+  const group = await backInPause(true);
   await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+});
+
+test('status says that a replaced primary refuses writes on purpose', async () => {
+  const group = await backInPause(false);
+  await runLoop(group, 20);
+  assert.deepEqual(writable(group), ['b']);
+  assert.match(
+    messageOf(group, 'CandidateNotReplica'),
+    /^a is not a replica of b\..*refuses all writes.*Do not open it/,
+  );
+});
+
+test('nobody is told to start a primary whose host reports that its Redis runs', async () => {
+  const group = await backInPause(true);
+  await runLoop(group, 20);
+  const message = messageOf(group, 'PrimaryUnreachable');
+  assert.match(message, /redis-server.service is active on b.*Check the network/);
+  assert.doesNotMatch(message, /Start b/);
 });
 
 test('the old primary stays closed beside a successor that drops TLS connections', async () => {
