@@ -326,7 +326,9 @@ export class Lab {
   async console(node: string, argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const { leader } = this.#power(findNode(node));
     if (leader === undefined) throw new Error(`${node} is off`);
-    return attempt(['nsenter', `--target=${leader}`, '-m', '-u', '-i', '-n', '-p', ...argv], options);
+    // A shutdown stops and continues all processes. If nsenter forked, it would stop with its child, and stay stopped.
+    const enter = ['nsenter', `--target=${leader}`, '-m', '-u', '-i', '-n', '-p', '--no-fork'];
+    return attempt([...enter, 'timeout', '--foreground', '0', ...argv], options);
   }
 
   /** Redis's answer to a command, asked at the host itself and with its password. Times out after 5 s. */
