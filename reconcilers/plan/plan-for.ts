@@ -1,7 +1,6 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
-import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
@@ -24,7 +23,7 @@ import {
 } from './admission.ts';
 import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
-import { guardWhilePaused } from './paused-guard.ts';
+import { pausedPlan, primaryToOpenWhileIdle } from './paused-plan.ts';
 import type { Plan } from './plan.ts';
 import { preserveStep, wouldBeWiped } from './preserve.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
@@ -32,16 +31,9 @@ import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
-import { temporaryChanges } from './settings/apply-imposed.ts';
-import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
+import { withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
-import {
-  canLiftWait,
-  dormancyChange,
-  liftWriteFence,
-  openReplicas,
-  openToWrites,
-} from './settings/write-fence.ts';
+import { canLiftWait, liftWriteFence, openReplicas } from './settings/write-fence.ts';
 import { steadyStatePlan } from './steady-state.ts';
 import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -75,30 +67,10 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
 
 /** Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another agent. */
 function fenceLift(group: GroupFacts, verdict: PrimaryVerdict): EffectOf<'applyConfig'> | undefined {
-  const { settled, blocked } = verdict;
-  const current = stayingPrimary(group, verdict);
+  const { current, settled, blocked } = verdict;
   const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
-  const primary =
-    (isIdle ? soleAssignedPrimary(group) : undefined) ?? (settled || isIdle ? current : undefined);
+  const primary = isIdle ? primaryToOpenWhileIdle(group, verdict) : settled ? current : undefined;
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
-}
-
-/** Returns the primary, unless a recorded failover is still due to replace it, which would lose its new writes. */
-const stayingPrimary = ({ status }: GroupFacts, { current, change }: PrimaryVerdict): string | undefined =>
-  status.transition?.kind === 'Failover' && change?.how === 'promote' ? undefined : current;
-
-/** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
-function soleAssignedPrimary({ nodes, status }: GroupFacts): string | undefined {
-  const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
-  if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
-    return undefined;
-  const assignment = only.host.state === 'answers' ? only.host.assignment : undefined;
-  if (assignment?.role !== 'primary') return undefined;
-  // A host that missed a failover still has its old role, and the successor may be serving out of sight.
-  const isOutdated = [status.transition, ...(status.history ?? [])].some(
-    (change) => change?.kind === 'Failover' && change.from === only.name && change.epoch > assignment.epoch,
-  );
-  return isOutdated ? undefined : only.name;
 }
 
 function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {
@@ -106,7 +78,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
   // safeguard: paused
-  if (spec.paused) return pausedPlan(group, stayingPrimary(group, verdict), lift);
+  if (spec.paused) return pausedPlan(group, verdict, lift);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return steadyStatePlan(group, nodeOf(group, current), lift);
   // From here on, no primary is confirmed and none can be promoted yet. `group.held`: units stopped by
@@ -133,24 +105,6 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };
-}
-
-function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect | undefined): Plan {
-  const guard = guardWhilePaused(group);
-  const opening = lift === undefined ? openWhilePaused(group, current) : [];
-  return { ...guard, actions: [...guard.actions, ...opening, ...temporaryChanges(group).actions] };
-}
-
-/** Lets a paused group's primary accept writes without a replica, also after a restart: no failover can lose them. */
-function openWhilePaused(group: GroupFacts, current: string | undefined): Effect[] {
-  const primary = group.nodes.find(({ name }) => name === current);
-  // Leave alone roles that a person has changed.
-  if (primary?.primary === undefined) return [];
-  // The controller or the watchdog has blocked its writes. Unlike a lift, this waits for the status write.
-  if (hasWriteFence(primary.primary)) return [openToWrites(primary.name)];
-  const fenceChanges = dormancyChange(primary, false);
-  if (fenceChanges.length > 0 || primary.memory.isRoleWritten === false) return fenceChanges;
-  return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }
 
 /**

@@ -10,7 +10,7 @@ import { lastingError } from '../facts/causes/failed-commands.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { redisUnitOn } from '../facts/observation.ts';
+import { type RedisView, redisUnitOn } from '../facts/observation.ts';
 import { endedUnit, processEvidence } from '../facts/process-evidence.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
@@ -195,6 +195,12 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   return unit.result === 'timeout' ? worded({ why, step }) : step;
 }
 
+/** Explains a port that gives no answer, although its host reports that Redis runs as `unit`. */
+export const whyRunningIsUnreachable = (redis: RedisView, unit: string): string =>
+  redis.state === 'silent' && redis.detail === undefined
+    ? 'Its machine answers, so Redis hangs or a firewall drops its packets.'
+    : `Yet ${unit} is active there.`;
+
 /** Advises on an unreachable standby. Its data comes from the primary, so a restart of Redis is safe to suggest. */
 export function howToReach(
   { name, redis, host, spec }: NodeFacts,
@@ -214,14 +220,12 @@ export function howToReach(
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = redisUnitOn(host);
   if (unit?.state !== 'running' || spec?.local !== undefined) return undefined;
+  const why = whyRunningIsUnreachable(redis, unit.name);
   if (redis.state === 'refused')
-    return worded({
-      why: `Yet ${unit.name} is active there.`,
-      step: 'If this lasts, check bind, port and the firewall.',
-    });
+    return worded({ why, step: 'If this lasts, check bind, port and the firewall.' });
   if (redis.state !== 'silent' || redis.detail !== undefined) return undefined;
   const step = say`If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
-  return worded({ why: 'Its machine answers, so Redis hangs or a firewall drops its packets.', step });
+  return worded({ why, step });
 }
 
 /**

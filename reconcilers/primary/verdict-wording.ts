@@ -11,6 +11,7 @@ import { hostProblem } from '../facts/why-unusable.ts';
 import { worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { busyScript } from './analysis-wording.ts';
+import { whyRunningIsUnreachable } from './remedy.ts';
 
 export const watchedBySentinel = ({ name }: NodeFacts): Finding =>
   worded({
@@ -37,12 +38,12 @@ export function adviceIfExited(
     : undefined;
 }
 
-export function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice {
+export function unreachableAdvice(group: GroupFacts, { name, redis, host }: NodeFacts): Advice {
   const unit = redisUnitOn(host);
   if (unit?.state === 'running')
     return worded({
-      why: `${unit.name} is active on ${name}.`,
-      step: `Check the network and the firewall in front of its port, and whether Redis hangs.`,
+      why: whyRunningIsUnreachable(redis, unit.name),
+      step: 'Check the network and the firewall in front of its port, and whether Redis hangs.',
     });
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const other = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);

@@ -134,8 +134,8 @@ test('nobody is told to start a primary whose host reports that its Redis runs',
   const group = await backInPause(true);
   await runLoop(group, 20);
   const message = messageOf(group, 'PrimaryUnreachable');
-  assert.match(message, /redis-server.service is active on b.*Check the network/);
-  assert.doesNotMatch(message, /Start b/);
+  assert.match(message, /Its machine answers, so Redis hangs or a firewall.*Check the network/);
+  assert.doesNotMatch(message, /Start b|restart/);
 });
 
 test('the old primary stays closed beside a successor that drops TLS connections', async () => {
@@ -192,6 +192,38 @@ test('a pause does not open a primary whose writes the recorded failover would l
   group.edit({ paused: false });
   assert.ok(await group.settle());
   assert.deepEqual(world.writesOn('b'), [...world.acknowledged]);
+});
+
+/** a crashes, and the group is paused right after b's promotion. Then b crashes, and is back without its data. */
+async function targetRestartedInPause(names: string[]): Promise<SimGroup> {
+  const group = await groupWithWatchdog(names);
+  const { world } = group;
+  const b = world.get('b');
+  endProcess(world.get('a'), 'crashed', world.now);
+  for (let pass = 0; pass < 20 && b.role !== 'primary'; pass += 1) {
+    world.advance(500);
+    await group.pass();
+  }
+  assert.equal(group.status.transition?.to, 'b');
+  group.edit({ paused: true });
+  endProcess(b, 'crashed', world.now);
+  startProcess(b, world.now);
+  return group;
+}
+
+test('a pause does not open a restarted target for its assigned role if a third node is due to replace it', async () => {
+  const group = await targetRestartedInPause(['a', 'b', 'c']);
+  await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), []) });
+  group.edit({ paused: false });
+  await runLoop(group, 30);
+  assert.deepEqual(writable(group), ['c']);
+  assert.deepEqual(group.world.writesOn('c'), [...group.world.acknowledged]);
+});
+
+test('a pause opens a restarted target that no node is due to replace', async () => {
+  const group = await targetRestartedInPause(['a', 'b']);
+  await runLoop(group, 5);
+  assert.deepEqual(writable(group), ['b']);
 });
 
 test('while a failover is paused, clients are not sent to the closed old primary', async () => {
