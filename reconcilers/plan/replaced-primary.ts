@@ -6,9 +6,11 @@
  */
 
 import type { Effect } from '../action.ts';
-import { runsButRejectsUs, turnsControllerAway } from '../facts/clients/turned-away.ts';
+import { mayBeAboutToListen } from '../facts/clients/open-port.ts';
+import { turnsControllerAway } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { NodeMemory } from '../facts/memory.ts';
+import { redisUnitOn } from '../facts/observation.ts';
 import { hasUnitEnded, processEvidence } from '../facts/process-evidence.ts';
 import { hasRejoined } from '../fencing/lease.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -26,6 +28,12 @@ export function restartsAsNow(
   if (host.state !== 'answers') return memory.restartsAs;
   if (memory.restartsAs === undefined && !hasUnitEnded(host)) return undefined;
   return host.assignment?.role === 'standby' ? 'closed' : 'open';
+}
+
+function runsButRejectsUs(node: NodeFacts): boolean {
+  const { redis, host } = node;
+  const isRunning = redisUnitOn(host)?.state === 'running';
+  return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
 }
 
 /** True if a restart did not help. The node then leaves `status.stoppedRedis`, so no start follows its next stop. */

@@ -140,12 +140,9 @@ function incumbentPrimary(
   if (lastNode?.role === 'primary') return last;
   // While `last` may still be a primary, neither a fenced node nor a known extra primary counts as its successor.
   // In a failover, a fenced node is the one that is being replaced.
-  const [other, second] = roles.filter(
-    ({ name, role, isFenced }) =>
-      role === 'primary' &&
-      !(inFailover && isFenced) &&
-      !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),
-  );
+  const isRuledOut = ({ name, isFenced }: NodeRole): boolean =>
+    isFenced ? mayBePrimary || inFailover : mayBePrimary && before?.extraPrimaries.includes(name) === true;
+  const [other, second] = roles.filter((node) => node.role === 'primary' && !isRuledOut(node));
   if (other !== undefined && second === undefined) return other.name;
   return mayBePrimary ? last : undefined;
 }

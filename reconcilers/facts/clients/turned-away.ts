@@ -5,9 +5,8 @@
 import type { LeaseClosing } from '../../../crd/status.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import { type RedisView, redisUnitOn, type ServerView } from '../observation.ts';
+import type { RedisView, ServerView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
-import { mayBeAboutToListen } from './open-port.ts';
 
 /**
  * True if Redis rejects the controller. Any unusable reply counts, because with TLS it sends no error at maxclients.
@@ -18,12 +17,6 @@ export const turnsControllerAway = (redis: RedisView): boolean =>
 /** True if the rejection is a reply from Redis itself, which shows that it runs without any report from its host. */
 export const repliesWithRejection = (redis: RedisView): boolean =>
   turnsControllerAway(redis) && (redis.state !== 'unusable' || redis.connection === undefined);
-
-export function runsButRejectsUs(node: NodeFacts): boolean {
-  const { redis, host } = node;
-  const isRunning = redisUnitOn(host)?.state === 'running';
-  return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
-}
 
 /** The share of `maxclients` that is in use. Redis counts its replicas too. */
 export const clientShare = (view: ServerView): number =>
