@@ -113,7 +113,7 @@ export class LabNetwork {
     for (const node of redisHosts) await this.#settleIfPlugged(node);
   }
 
-  async block(from: LabNode, to: LabNode, isOn: boolean): Promise<void> {
+  async block(from: LabNode, to: Pick<LabNode, 'address'>, isOn: boolean): Promise<void> {
     const namespace = this.#paths.namespace(from.name);
     if (existsSync(namespace)) await misaddress(namespace, 'eth0', to, isOn);
   }
@@ -177,7 +177,12 @@ export class LabNetwork {
 }
 
 /** A silent drop without a packet filter: the namespace addresses the host's frames to nobody. */
-async function misaddress(namespace: string, device: string, to: LabNode, isOn: boolean): Promise<void> {
+async function misaddress(
+  namespace: string,
+  device: string,
+  to: Pick<LabNode, 'address'>,
+  isOn: boolean,
+): Promise<void> {
   const neighbour = ['nsenter', `--net=${namespace}`, 'ip', 'neighbour'];
   const entry = [to.address, 'dev', device];
   if (isOn) await run([...neighbour, 'replace', ...entry, 'lladdr', nobody, 'nud', 'permanent']);

@@ -8,7 +8,14 @@ import { HostPower } from './host-power.ts';
 import { Hypervisor, type PctFault } from './hypervisor.ts';
 import { meetNeeds } from './lab-needs.ts';
 import { type CutKind, LabNetwork } from './lab-network.ts';
-import { allNodes, findNode, hypervisorNode, type LabNode, redisHosts } from './lab-nodes.ts';
+import {
+  allNodes,
+  controllerAddress,
+  findNode,
+  hypervisorNode,
+  type LabNode,
+  redisHosts,
+} from './lab-nodes.ts';
 import { LabPaths } from './lab-paths.ts';
 import { LabSsh } from './lab-ssh.ts';
 import { RootFileSystem } from './root-file-system.ts';
@@ -238,6 +245,11 @@ export class Lab {
   /** Drops what one host sends to another, until that is undone or the sender boots. Does nothing while it is off. */
   async block(from: string, to: string, isOn: boolean): Promise<void> {
     await this.#network.block(findNode(from), findNode(to), isOn);
+  }
+
+  /** The same for what a host sends to the controller. */
+  async blockController(from: string, isOn: boolean): Promise<void> {
+    await this.#network.block(findNode(from), { address: controllerAddress }, isOn);
   }
 
   /** Drops this share of all packets, until the result is called. Needs iptables. */

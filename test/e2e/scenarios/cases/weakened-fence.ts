@@ -66,15 +66,20 @@ const finishRotation = (stage: Stage): Promise<unknown> => stage.command('rotate
 interface Event {
   readonly name: string;
   readonly cause: (stage: Stage, primary: string, atMaxclients: boolean) => Promise<unknown>;
-  readonly isKill?: true;
+  /** How it ends the watchdog's process. */
+  readonly ends?: 'byRestart' | 'byKill';
 }
 
 const controllerRestart: Event = { name: 'controller restart', cause: restartController };
-const unitKill: Event = { name: "kill of the watchdog's unit", cause: killWatchdog('all'), isKill: true };
+const unitKill: Event = { name: "kill of the watchdog's unit", cause: killWatchdog('all'), ends: 'byKill' };
 const events: readonly Event[] = [
   controllerRestart,
-  { name: 'watchdog restart', cause: (stage, host) => stage.on(host, `systemctl restart ${watchdog}`) },
-  { name: 'watchdog kill', cause: killWatchdog('main'), isKill: true },
+  {
+    name: 'watchdog restart',
+    cause: (stage, host) => stage.on(host, `systemctl restart ${watchdog}`),
+    ends: 'byRestart',
+  },
+  { name: 'watchdog kill', cause: killWatchdog('main'), ends: 'byKill' },
   unitKill,
   { name: 'password rotation', cause: rotatePassword },
 ];
@@ -107,8 +112,11 @@ async function playRound(stage: Stage, [event, atMaxclients]: Round): Promise<nu
   await Promise.all(nodeNames.map((host) => startWriter(stage, host)));
   if (atMaxclients) await startLeak(stage, from);
 
+  // A probe that found no watchdog would leave no lease to rely on, and the controller would rightly ask a person.
+  await stage.lab.blockController(from, event.ends !== undefined);
   await event.cause(stage, from, atMaxclients);
   await stage.lab.cut(from);
+  await stage.lab.blockController(from, false);
   const move = { from, to, sinceMs: monotonicMs() };
   // Otherwise the round would pass without having tried anything.
   await writerWrites(stage, from);
@@ -120,7 +128,7 @@ async function playRound(stage: Stage, [event, atMaxclients]: Round): Promise<nu
   await stage.tookOver(to, 60_000);
   await writerWrites(stage, to);
   assertOnePrimary(stage, move);
-  if (event.isKill) await discountKill(stage, from);
+  if (event.ends === 'byKill') await discountKill(stage, from);
 
   await stage.lab.heal(from);
   await protectedAgain(stage, to).finally(() => assertOnePrimary(stage, move));
