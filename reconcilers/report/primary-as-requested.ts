@@ -36,8 +36,10 @@ export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefine
 }
 
 /** Reports a change of primary that is due, but blocked by `spec.paused`. */
-export function pausedChange({ group, verdict: { change } }: Pass): Finding | undefined {
-  const to = (change ?? group.status.transition)?.to;
+export function pausedChange({ group, verdict: { change, settled, blocked } }: Pass): Finding | undefined {
+  // An open change that waits for an unusable primary would not continue on resume either.
+  const isWaiting = !settled && blocked !== undefined;
+  const to = (change ?? (isWaiting ? undefined : group.status.transition))?.to;
   if (to === undefined || !group.spec.paused) return undefined;
   const fact =
     change === undefined
@@ -116,7 +118,9 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
   const failbackAdvice = isAutomatic
     ? automaticFailbackText(group)
     : (programAdvice(earlier, wanted) ?? manualAdvice);
-  const how = leftFaultAdvice(group, wanted) ?? failbackAdvice;
+  const how =
+    leftFaultAdvice(group, wanted) ??
+    (spec.paused ? say`It does not move back while the group is paused.` : failbackAdvice);
   if (status.lastTransition?.cause === Reason.Restored)
     return worded(
       { reason: Reason.Restored, fact: `${current ?? 'No node'} is primary after a restore.` },

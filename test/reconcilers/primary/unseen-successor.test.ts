@@ -91,6 +91,26 @@ test('a pause does not open the old primary while its successor turns the contro
   await runLoop(group, 20, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
 });
 
+test('in a pause, status names a successor that turns the controller away, which resume would not cure', async () => {
+  const group = await promotedUnseen();
+  group.edit({ paused: true });
+  await runLoop(group, 5);
+  assert.match(group.condition('Ready')?.message ?? '', /^Redis on b cannot be used.*end some clients there/);
+  assert.match(messageOf(group, 'Paused'), /understudy resume/);
+});
+
+test('status offers no failback while a pause would refuse it', async () => {
+  const group = await backInPause(false);
+  await runLoop(group, 5);
+  assert.match(
+    messageOf(group, 'FailedOver'),
+    /^b is primary after a failover\. .*while the group is paused\.$/,
+  );
+  group.edit({ paused: false });
+  assert.ok(await group.settle());
+  assert.match(messageOf(group, 'FailedOver'), /understudy failback/);
+});
+
 test('a third node is not promoted beside a successor that turns the controller away', async () => {
   const group = await promotedUnseen(['a', 'b', 'c']);
   group.world.follow(group.world.get('c'), 'a');
