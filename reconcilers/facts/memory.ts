@@ -20,7 +20,7 @@ import type { ClosedData, Preserving } from './replication/preserving.ts';
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
 export interface Progress {
   readonly epoch: number;
-  /** This process began the change under this epoch, and knows that no `promote` has taken effect. */
+  /** This process began the change, and knows that no promotion has taken effect. */
   readonly isUnpromoted?: true | undefined;
   /** The old primary was demoted, its writes were resumed and its clients disconnected. */
   readonly handedOver: boolean;

@@ -59,7 +59,9 @@ export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   // safeguard: route-by-role
   const candidate =
     promotedTarget(status, roles, before) ?? incumbentPrimary(status, roles, { goesByRoles, before });
-  const isKnown = !knowsNothing && !(knowledge.isStale === true && isFencedAlone(roles, candidate));
+  const isKnown =
+    !knowsNothing &&
+    !(knowledge.isStale === true && isFencedAlone(roles, candidate ?? status.currentPrimary));
   const isMember = (node: string | undefined): boolean =>
     !roles.some(({ name, isForeign }) => name === node && isForeign);
   const ifSafe = (node: string | undefined): string | undefined =>

@@ -30,7 +30,7 @@ export function noteProgress(
   // A failed power check, power-on or power-off does not count as a failure of the change, since no step depends on it.
   if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return memory;
   if (isPowerOff(action) && outcome.kind !== 'done') return memory;
-  const mayPromote = action.kind === 'promote' && outcome.kind !== 'refused';
+  const mayPromote = (action.kind === 'promote' || action.kind === 'handOver') && outcome.kind !== 'refused';
   const before = mayPromote ? withFields(progress, { isUnpromoted: undefined }) : progress;
   return { ...memory, progress: advance(before, action, outcome, endedAt) };
 }
@@ -51,10 +51,11 @@ export function withProgress(memory: Memory, open: Transition | undefined, now: 
 /** Begins the progress of a change that this process has just recorded: a new one, or an open one under a new epoch. */
 export function withOpened(memory: Memory, open: Transition | undefined, now: number): Memory {
   const begun = withProgress(memory, open, now);
-  const isNew = open !== undefined && open.epoch === open.fromEpoch + 1;
-  return isNew && begun.progress !== undefined
-    ? { ...begun, progress: { ...begun.progress, isUnpromoted: true } }
-    : begun;
+  if (open === undefined || begun.progress === undefined) return begun;
+  // Every controller takes a new epoch before it promotes. So no other has done that if the epochs have no gap.
+  const lastUnpromoted = memory.progress?.isUnpromoted === true ? memory.progress.epoch : undefined;
+  const isUnpromoted = [open.fromEpoch, lastUnpromoted].includes(open.epoch - 1);
+  return isUnpromoted ? { ...begun, progress: { ...begun.progress, isUnpromoted } } : begun;
 }
 
 function advance(before: Progress, action: Effect, outcome: Outcome, now: number): Progress {
