@@ -22,6 +22,7 @@ import { type ReplicaView, redisUnitOn } from '../facts/observation.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
+import { refusesWritesInMs } from '../fencing/lease.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
@@ -120,15 +121,19 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
 }
 
 /**
- * True if a failover may have promoted its target, which runs but rejects the controller, as at maxclients. Nothing
- * could demote it. An old primary that accepts writes already is left to its clients.
+ * True if a failover may have promoted its target, which may accept writes and cannot be demoted. An old primary that
+ * accepts writes already is left to its clients.
  */
-function mayServeUnseen(group: GroupFacts, { kind, from, to }: Transition): boolean {
+function mayServeUnseen(group: GroupFacts, { kind, from, to, fromEpoch }: Transition): boolean {
   if (kind !== 'Failover' || group.progress?.isUnpromoted === true) return false;
   const old = from === undefined ? undefined : nodeOf(group, from).primary;
   if (old !== undefined && !isFenced(old)) return false;
-  const { redis, host, memory } = nodeOf(group, to);
-  return repliesWithRejection(redis) || (memory.turnsAway === true && redisUnitOn(host)?.state === 'running');
+  const target = nodeOf(group, to);
+  if (repliesWithRejection(target.redis)) return true;
+  // The old primary would be opened now, so an isolated target counts until its watchdog has closed it.
+  if (old !== undefined && (refusesWritesInMs(target, group.now) ?? 0) > 0) return true;
+  const isAssigned = assignmentOf(target)?.role === 'primary' && assignedEpoch(target) > fromEpoch;
+  return redisUnitOn(target.host)?.state === 'running' && (isAssigned || target.memory.turnsAway === true);
 }
 
 /** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */

@@ -197,6 +197,73 @@ test('an unknown outcome of the fence is no reason to wait for a target that was
   assert.deepEqual(writable(group), ['a']);
 });
 
+test('a switchover that became a failover does not wait for a target that was never promoted', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  group.meddling.unknowns.push(...Array(80).fill({ node: 'a', applied: false }));
+  group.edit({ primary: 'b' });
+  await group.pass();
+  assert.equal(group.status.transition?.kind, 'Switchover');
+  world.hang('a');
+  for (let pass = 0; pass < 60 && group.status.transition?.kind !== 'Failover'; pass += 1) {
+    world.advance(500);
+    await group.pass();
+  }
+  group.meddling.unknowns.length = 0;
+  assert.deepEqual([group.status.transition?.kind, world.get('b').role], ['Failover', 'replica']);
+  world.get('b').isFull = true;
+  world.cut('@', 'b', true);
+  await group.pass();
+  world.cut('@', 'b', false);
+  endProcess(world.get('a'), 'stopped', world.now);
+  startProcess(world.get('a'), world.now);
+  await runLoop(group, 200);
+  assert.deepEqual(writable(group), ['a']);
+});
+
+/** b is promoted in a partition of a. Before that is recorded, the controller restarts, and reaches a instead of b. */
+async function promotedBehindFirewall(): Promise<SimGroup> {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  const isolateA = (isCut: boolean) => {
+    for (const other of ['@', '@host', 'b']) world.cut('a', other, isCut);
+  };
+  isolateA(true);
+  for (let pass = 0; pass < 90 && world.get('b').role !== 'primary'; pass += 1) {
+    world.advance(500);
+    await group.pass();
+  }
+  assert.deepEqual([world.get('b').role, group.status.currentPrimary], ['primary', 'a']);
+  isolateA(false);
+  world.cut('@', 'b', true);
+  group.restart();
+  return group;
+}
+
+for (const paused of [false, true])
+  test(`the old primary stays closed if only its successor's host shows the promotion${paused ? ', also in a pause' : ''}`, async () => {
+    const group = await promotedBehindFirewall();
+    group.edit({ paused });
+    await runLoop(group, 80, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+    group.world.cut('@', 'b', false);
+    group.edit({ paused: false });
+    assert.ok(await group.settle());
+    assert.equal(group.status.currentPrimary, 'b');
+  });
+
+test('the old primary is opened only once the lease of an isolated successor has expired', async () => {
+  const group = await promotedBehindFirewall();
+  for (const other of ['@host', 'a']) group.world.cut('b', other, true);
+  await runLoop(group, 40, { afterPass: () => assert.notDeepEqual(writable(group), ['a', 'b']) });
+  assert.deepEqual(writable(group), ['a']);
+});
+
+test('a controller without its store does not claim that an unreachable successor is no primary', async () => {
+  const group = await promotedBehindFirewall();
+  const probe = (await group.situation()).observation.nodes;
+  assert.equal(routesOf({ spec: group.spec, status: group.status, probe, isStale: true }).isKnown, false);
+});
+
 test('a pause does not open a primary whose writes the recorded failover would lose on resume', async () => {
   const group = await groupWithWatchdog();
   const { world } = group;
