@@ -22,11 +22,9 @@ export function primaryToOpenWhileIdle(
   group: GroupFacts,
   { current, change }: PrimaryVerdict,
 ): string | undefined {
-  const assigned = soleAssignedPrimary(group);
-  const isFailoverDue = group.status.transition?.kind === 'Failover' && change?.how === 'promote';
-  if (!isFailoverDue) return assigned ?? current;
-  // Once the group is resumed, that failover would lose the new writes of any node but its target.
-  return assigned === change.to ? assigned : undefined;
+  const node = soleAssignedPrimary(group) ?? current;
+  // Once the group is resumed, the promotion of another node would lose this one's new writes.
+  return change?.how === 'promote' && change.to !== node ? undefined : node;
 }
 
 /** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
@@ -43,7 +41,7 @@ function soleAssignedPrimary({ nodes, status }: GroupFacts): string | undefined 
   return isOutdated ? undefined : only.name;
 }
 
-/** Lets a paused group's primary accept writes without a replica, also after a restart: no failover can lose them. */
+/** Lets a paused group's primary accept writes without a replica, also after a restart. */
 function openingActions(group: GroupFacts, name: string | undefined): Effect[] {
   const primary = group.nodes.find((node) => node.name === name);
   // Leave alone roles that a person has changed.

@@ -232,3 +232,15 @@ test('a standby whose host never notes its start still gets its resync', async (
   await runLoop(group, 25);
   assert.deepEqual(world.writesOn('b'), [...world.acknowledged]);
 });
+
+test('a pause keeps a primary closed that has restarted without data which its replica has', async () => {
+  const { group, world, a } = await written();
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  endProcess(a, 'crashed', world.now);
+  startProcess(a, world.now);
+  await runLoop(group, 30, { afterPass: () => assert.ok(!takesWrites(a, world.now), 'a accepts writes') });
+  group.edit({ paused: false });
+  assert.ok(await group.settle());
+  assert.deepEqual(world.writesOn('b'), [...world.acknowledged]);
+});
