@@ -2,6 +2,7 @@ import { mapStrings } from '../../../crd/mask.ts';
 import { leaseSecondsOf } from '../../../crd/spec/policy-spec.ts';
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
+import { repliesWithRejection } from '../../facts/clients/turned-away.ts';
 import { hasTooFewReplicas, isFenced } from '../../facts/closed-to-writes.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
@@ -159,6 +160,8 @@ function advanceOutage(pass: Pass): Outage | undefined {
   const stop = writeFault(pass, primary);
   if (stop !== undefined)
     return lacksWrites(open) ? open : withWriteStop(pass, open ?? newOutage(pass, stop), stop);
+  if (open !== undefined && lacksWrites(open) && isBackOutOfReach(pass, primary))
+    return withUnseenResume(pass, open, pass.previous.nodes[primary.name]?.redisUnreachableAt);
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
@@ -210,6 +213,10 @@ function withResume(pass: Pass, { name, memory }: NodeFacts, open: Outage, promo
     ? { ...open, writesResumeTime: stamp(wall, Math.max(stoppedAt, probedAt)), atLeast: true }
     : { ...open, writesResumeTime: stamp(wall, seenAt) };
 }
+
+/** Whether the primary runs again and may be serving, although the controller cannot use it. That is no downtime. */
+const isBackOutOfReach = ({ verdict }: Pass, { redis }: NodeFacts): boolean =>
+  verdict.analysis?.reason === Reason.PrimaryIsolatedFromController || repliesWithRejection(redis);
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
 const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>

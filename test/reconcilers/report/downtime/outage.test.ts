@@ -431,3 +431,37 @@ test('the headline says that a primary with a full disk refuses writes', async (
     /^a refuses writes \(MISCONF\): it cannot save its data/,
   );
 });
+
+test('the time in which only the controller cannot reach a primary that is back is no downtime', async () => {
+  const group = await healthy();
+  const { world } = group;
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  world.cut('@', 'a', true);
+  world.hang('a');
+  await runLoop(group, 10);
+  assert.ok(group.status.outage?.writesStopTime);
+  world.wake('a');
+  await runLoop(group, 30);
+  assert.equal(group.condition('Ready')?.reason, 'PrimaryIsolatedFromController');
+  world.cut('@', 'a', false);
+  await runLoop(group, 30);
+  assertLasted(group, 8, 12);
+  assert.equal(group.status.outage?.atLeast, true);
+});
+
+test('the time in which a primary that is back only turns the controller away is no downtime', async () => {
+  const group = await healthy();
+  const { world } = group;
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  world.hang('a');
+  await runLoop(group, 10);
+  world.wake('a');
+  world.get('a').isFull = true;
+  group.restart();
+  await runLoop(group, 30);
+  assert.equal(group.condition('Ready')?.reason, 'PrimaryUnusable');
+  world.get('a').isFull = false;
+  await runLoop(group, 30);
+  assertLasted(group, 5, 11);
+  assert.equal(group.status.outage?.atLeast, true);
+});
