@@ -48,6 +48,8 @@ take_login() {
   until why=$(userdel "$user" 2>&1); do
     tries=$((tries + 1))
     [ $tries -le 30 ] || die "the login $user could not be removed, but its key is gone: $why"
+    # Killed with the rest, its user manager would stay behind as a failed unit.
+    systemd stop -- "user@$(id -u "$user").service" 2>/dev/null || :
     pkill -KILL -u "$user" 2>/dev/null || :
     sleep 0.1
   done

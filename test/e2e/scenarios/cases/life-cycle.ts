@@ -70,7 +70,8 @@ export const rebuiltController: Scenario<ShippedWay> = {
 /** The sysctl file stays, because Redis may be bound to the virtual IP. */
 const leftovers = `find /etc /usr/local -name '*understudy*' ! -path '/etc/sysctl.d/*'
   getent passwd understudy || :
-  systemctl list-units --no-legend --state=active 'understudy*'`;
+  systemctl list-units --no-legend --state=active 'understudy*'
+  systemctl list-units --no-legend --state=failed 'user@*'`;
 
 export const removal: Scenario<ShippedWay> = {
   name: 'removal',
