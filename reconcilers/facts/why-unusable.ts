@@ -1,7 +1,8 @@
-import type { HostView, RedisView } from './observation.ts';
+import { type HostView, type RedisView, redisUnitOn } from './observation.ts';
 
 /** Why a Redis cannot be used, as text that follows the node's name: 'does not answer'. */
-export function redisProblem(redis: RedisView): string {
+export function redisProblem(redis: RedisView, host?: HostView): string {
+  if (isPortShut(redis, host)) return 'refuses connections to its port';
   if (redis.state === 'refused')
     return `has no running Redis: ${redis.byUnit === true ? 'its unit is not active' : 'nothing listens on its port'}`;
   if (redis.state === 'unusable' && redis.sameServerAs !== undefined)
@@ -9,6 +10,10 @@ export function redisProblem(redis: RedisView): string {
   const why = 'detail' in redis && redis.detail !== undefined ? ` (${redis.detail})` : '';
   return `${problems[redis.state]}${why}`;
 }
+
+/** Whether the port is closed to the controller, although the host reports that Redis runs. */
+const isPortShut = ({ state }: RedisView, host: HostView | undefined): boolean =>
+  state === 'refused' && host !== undefined && redisUnitOn(host)?.state === 'running';
 
 const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>> = {
   answers: 'answers',
@@ -20,8 +25,10 @@ const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>>
 };
 
 /** Advice for a `redisProblem`. Only a closed port shows that no Redis runs. */
-export const redisFix = (redis: RedisView): string =>
-  'isForeign' in redis ? 'Fix its address in the spec.' : (fixes[redis.state] ?? '');
+export function redisFix(redis: RedisView, host?: HostView): string {
+  if ('isForeign' in redis) return 'Fix its address in the spec.';
+  return fixes[isPortShut(redis, host) ? 'silent' : redis.state] ?? '';
+}
 
 const fixes: Readonly<Partial<Record<RedisView['state'], string>>> = {
   refused: 'Start Redis there, or fix its address in the spec.',

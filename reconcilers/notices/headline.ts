@@ -60,12 +60,16 @@ function problemsIn({ findings = [], conditions = [] }: Source): ReportedFinding
   return [...new Set(ranks.flatMap((test) => causes.filter(test)))];
 }
 
+/** These trigger no failover, so resuming a paused group would not end them. */
+const operatorFaults: readonly string[] = [Reason.PrimaryUnusable, Reason.PrimaryUnauthorised];
+
 /** Returns what keeps the controller from ending the outage `worst`. That finding has the next step. */
 function obstacleTo(
   worst: ReportedFinding,
   problems: readonly ReportedFinding[],
 ): ReportedFinding | undefined {
   const idle = problems.find(stopsController);
+  if (idle?.reason === Reason.Paused && operatorFaults.includes(worst.reason)) return undefined;
   if (idle !== undefined || worst.condition !== 'PrimaryAvailable') return idle;
   const blocked = problems.findLast((one) => one !== worst && one.condition === 'PrimaryAvailable');
   if (blocked?.reason !== Reason.NoEligibleCandidate || blocked.fact !== undefined) return blocked;

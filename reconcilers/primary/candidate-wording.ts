@@ -35,7 +35,7 @@ export const sidelinedNode = ({ group, node, from }: Pair): Finding => ({
 
 export const unreachableNode = ({ group, node, from }: Pair): Finding =>
   worded(
-    { reason: Reason.CandidateUnreachable, fact: `${node.name} ${redisProblem(node.redis)}.` },
+    { reason: Reason.CandidateUnreachable, fact: `${node.name} ${redisProblem(node.redis, node.host)}.` },
     from.primary === undefined ? howToStart(node) : (standbyAdvice(group, node) ?? howToReach(node, from)),
   );
 

@@ -60,8 +60,8 @@ export function waitForAll(group: GroupFacts, unreachable: readonly NodeFacts[])
       why: 'All nodes carry the mark of one group, which knew them under other addresses.',
       step: say`If they are this group's servers, and no other controller manages them, run: ${understudy(group, 'accept-mark', mark)}`,
     });
-  const problems = unreachable.map(({ name, redis }) =>
-    worded({ why: `${name} ${redisProblem(redis)}.`, step: redisFix(redis) }),
+  const problems = unreachable.map(({ name, redis, host }) =>
+    worded({ why: `${name} ${redisProblem(redis, host)}.`, step: redisFix(redis, host) }),
   );
   return worded({ reason, fact: 'No primary can be chosen until every node answers.' }, ...problems);
 }

@@ -76,9 +76,10 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
 }
 
 function refusalIfUnreachable(situation: Situation, to: string): RequestRefusal | undefined {
-  const redis = situation.observation.nodes.find(({ name }) => name === to)?.redis ?? { state: 'silent' };
+  const node = situation.observation.nodes.find(({ name }) => name === to);
+  const redis = node?.redis ?? { state: 'silent' };
   if (redis.state === 'answers') return undefined;
-  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis)}.` };
+  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis, node?.host)}.` };
 }
 
 export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
+import { headlineOf } from '../../../reconcilers/notices/headline.ts';
 import { routesOf } from '../../../reconcilers/routing/routes.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -97,6 +98,7 @@ test('in a pause, status names a successor that turns the controller away, which
   await runLoop(group, 5);
   assert.match(group.condition('Ready')?.message ?? '', /^Redis on b cannot be used.*end some clients there/);
   assert.match(messageOf(group, 'Paused'), /understudy resume/);
+  assert.match(headlineOf(group.status)?.message ?? '', /end some clients there/);
 });
 
 test('status offers no failback while a pause would refuse it', async () => {
@@ -203,9 +205,10 @@ test('a switchover that became a failover does not wait for a target that was ne
   group.meddling.unknowns.push(...Array(80).fill({ node: 'a', applied: false }));
   group.edit({ primary: 'b' });
   await group.pass();
-  assert.equal(group.status.transition?.kind, 'Switchover');
+  const kind = () => group.status.transition?.kind;
+  assert.equal(kind(), 'Switchover');
   world.hang('a');
-  for (let pass = 0; pass < 60 && group.status.transition?.kind !== 'Failover'; pass += 1) {
+  for (let pass = 0; pass < 60 && kind() !== 'Failover'; pass += 1) {
     world.advance(500);
     await group.pass();
   }
