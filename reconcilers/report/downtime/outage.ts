@@ -214,9 +214,14 @@ function withResume(pass: Pass, { name, memory }: NodeFacts, open: Outage, promo
     : { ...open, writesResumeTime: stamp(wall, seenAt) };
 }
 
-/** Whether the primary runs again and may be serving, although the controller cannot use it. That is no downtime. */
-const isBackOutOfReach = ({ verdict }: Pass, { redis }: NodeFacts): boolean =>
-  verdict.analysis?.reason === Reason.PrimaryIsolatedFromController || repliesWithRejection(redis);
+/** Whether a replica hears the primary, which may thus be serving although the controller cannot use it. */
+function isBackOutOfReach({ verdict, nodes }: Pass, { name, redis }: NodeFacts): boolean {
+  if (verdict.analysis?.reason === Reason.PrimaryIsolatedFromController) return true;
+  return (
+    repliesWithRejection(redis) &&
+    nodes.some(({ follows, replica }) => follows === name && replica?.link === 'up')
+  );
+}
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
 const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>

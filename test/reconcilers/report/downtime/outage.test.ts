@@ -465,3 +465,18 @@ test('the time in which a primary that is back only turns the controller away is
   assertLasted(group, 5, 11);
   assert.equal(group.status.outage?.atLeast, true);
 });
+
+test('an outage stays open if a primary that no replica hears turns the controller away after a restart', async () => {
+  const group = await healthy();
+  const { world } = group;
+  world.power('b', false);
+  await runLoop(group, 10);
+  crash(group);
+  await group.pass();
+  startProcess(world.get('a'), world.now);
+  world.get('a').isFull = true;
+  await runLoop(group, 30);
+  assert.equal(group.condition('Ready')?.reason, 'PrimaryUnusable');
+  assert.ok(group.status.outage?.writesStopTime);
+  assert.equal(group.status.outage.writesResumeTime, undefined);
+});
