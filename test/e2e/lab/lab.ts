@@ -339,8 +339,10 @@ export class Lab {
     const { leader } = this.#power(findNode(node));
     if (leader === undefined) throw new Error(`${node} is off`);
     // A shutdown stops and continues all processes. If nsenter forked, it would stop with its child, and stay stopped.
-    const enter = ['nsenter', `--target=${leader}`, '-m', '-u', '-i', '-n', '-p', '--no-fork'];
-    return attempt([...enter, 'timeout', '--foreground', '0', ...argv], options);
+    // So `timeout` forks instead. It runs before the host's files are entered, since a scenario may break those.
+    const enter = ['nsenter', `--target=${leader}`];
+    const fork = [...enter, '-p', '--no-fork', 'timeout', '--foreground', '0'];
+    return attempt([...fork, ...enter, '-m', '-u', '-i', '-n', ...argv], options);
   }
 
   /** Redis's answer to a command, asked at the host itself and with its password. Times out after 5 s. */
