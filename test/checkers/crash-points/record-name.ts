@@ -37,6 +37,10 @@ function aboutOf(before: Status, after: Status): string {
 export const isOfChange = ({ name }: { readonly name: string }): boolean =>
   name.startsWith('store writeStatus (') && name.endsWith(' next)');
 
-/** Records of which there may be one more or less: of what is seen alone, and the second and later ones of a kind. */
+/**
+ * Effects whose number depends on how many passes a run takes: records of what is seen alone, the second and later
+ * records of a kind, and the repeats of the check for late clients, which every pass makes.
+ */
 export const isBookkeeping = (effect: string): boolean =>
-  effect.startsWith('store writeStatus (what is seen)') || /^store .* #\d+$/.test(effect);
+  effect.startsWith('store writeStatus (what is seen)') ||
+  /^(store .*|redis \S+ dropLateClients) #\d+$/.test(effect);
