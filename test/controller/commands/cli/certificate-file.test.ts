@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { unwatchFile } from 'node:fs';
+import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -59,20 +60,26 @@ test('a file that cannot be used is refused with the reason', async () => {
   }
 });
 
-test('a renewed file is taken, and a broken one reported', async () => {
-  await writeFile(file, one.certificate + one.key);
-  const warned = Promise.withResolvers<string>();
-  const renewed = Promise.withResolvers<string>();
+/** In one step, or a poll could find the file empty. */
+async function replaceFile(pem: string): Promise<void> {
+  await writeFile(`${file}.new`, pem);
+  await rename(`${file}.new`, file);
+}
+
+test('a renewed file is taken, and a broken one reported', async (t) => {
+  await replaceFile(one.certificate + one.key);
+  const warnings: string[] = [];
+  const renewals: string[] = [];
   const { watch } =
-    (await certificateIn(file, { option, warn: warned.resolve, pollMs: 10 })) ?? assert.fail();
-  watch(renewed.resolve);
-  // Polling a file keeps no process alive.
-  const alive = setInterval(() => undefined, 1_000);
-  await writeFile(file, one.certificate);
-  assert.match(await warned.promise, /no private key .*The previous certificate stays in use/);
-  await writeFile(file, other.certificate + other.key);
-  assert.equal(await renewed.promise, other.certificate + other.key);
-  clearInterval(alive);
+    (await certificateIn(file, { option, warn: (detail) => warnings.push(detail), pollMs: 10 })) ??
+    assert.fail();
+  watch((pem) => renewals.push(pem));
+  t.after(() => unwatchFile(file));
+  // Repeated, since the watch takes its first look in the background, and misses a change before that.
+  const warning = await until('a warning', () => replaceFile(one.certificate).then(() => warnings[0]));
+  assert.match(warning, /no private key .*The previous certificate stays in use/);
+  await replaceFile(other.certificate + other.key);
+  assert.equal(await until('the renewal', async () => renewals[0]), other.certificate + other.key);
 });
 
 test('a certificate near its end becomes a finding', async (t) => {
