@@ -254,6 +254,34 @@ for (const paused of [false, true])
     assert.equal(group.status.currentPrimary, 'b');
   });
 
+async function promotedAndHung(): Promise<SimGroup> {
+  const group = await promotedBehindFirewall();
+  group.world.write();
+  group.world.cut('@', 'b', false);
+  group.world.hang('b');
+  await runLoop(group, 60, { afterPass: () => assert.deepEqual(writable(group), []) });
+  return group;
+}
+
+test('a successor that hangs keeps the writes that only it has, and leads when it goes on', async () => {
+  const group = await promotedAndHung();
+  group.world.wake('b');
+  assert.deepEqual(writable(group), ['b']);
+  assert.ok(await group.settle());
+  assert.deepEqual(group.world.writesOn('b'), [...group.world.acknowledged]);
+});
+
+test('status says what a kill of a hung successor costs, and that kill ends the outage', async () => {
+  const group = await promotedAndHung();
+  assert.match(
+    messageOf(group, 'PrimaryUnreachable'),
+    /would lose its unsaved writes\. If it hangs and you accept that, kill its process/,
+  );
+  endProcess(group.world.get('b'), 'crashed', group.world.now);
+  assert.ok(await group.settle());
+  assert.equal(writable(group).length, 1);
+});
+
 test('the old primary is opened only once the lease of an isolated successor has expired', async () => {
   const group = await promotedBehindFirewall();
   for (const other of ['@host', 'a']) group.world.cut('b', other, true);
