@@ -1,8 +1,7 @@
-import { type HostView, type RedisView, redisUnitOn } from './observation.ts';
+import { type HostView, type NodeObservation, type RedisView, redisUnitOn } from './observation.ts';
 
 /** Why a Redis cannot be used, as text that follows the node's name: 'does not answer'. */
-export function redisProblem(redis: RedisView, host?: HostView): string {
-  if (isPortShut(redis, host)) return 'refuses connections to its port';
+export function redisProblem(redis: RedisView): string {
   if (redis.state === 'refused')
     return `has no running Redis: ${redis.byUnit === true ? 'its unit is not active' : 'nothing listens on its port'}`;
   if (redis.state === 'unusable' && redis.sameServerAs !== undefined)
@@ -11,9 +10,17 @@ export function redisProblem(redis: RedisView, host?: HostView): string {
   return `${problems[redis.state]}${why}`;
 }
 
-/** Whether the port is closed to the controller, although the host reports that Redis runs. */
-const isPortShut = ({ state }: RedisView, host: HostView | undefined): boolean =>
-  state === 'refused' && host !== undefined && redisUnitOn(host)?.state === 'running';
+/** The same for a Redis that is known to run. */
+export const runningRedisProblem = (redis: RedisView): string =>
+  redis.state === 'refused' ? 'refuses connections to its port' : redisProblem(redis);
+
+type Witnesses = Pick<NodeObservation, 'redis' | 'host'>;
+
+const isRunning = ({ host }: Witnesses): boolean => redisUnitOn(host)?.state === 'running';
+
+/** Chooses between the two by what the node's host reports. */
+export const nodeProblem = (node: Witnesses): string =>
+  isRunning(node) ? runningRedisProblem(node.redis) : redisProblem(node.redis);
 
 const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>> = {
   answers: 'answers',
@@ -24,10 +31,11 @@ const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>>
   unusable: 'cannot be used',
 };
 
-/** Advice for a `redisProblem`. Only a closed port shows that no Redis runs. */
-export function redisFix(redis: RedisView, host?: HostView): string {
+/** Advice for a `nodeProblem`. Only a closed port shows that no Redis runs, unless its host reports one. */
+export function redisFix(node: Witnesses): string {
+  const { redis } = node;
   if ('isForeign' in redis) return 'Fix its address in the spec.';
-  return fixes[isPortShut(redis, host) ? 'silent' : redis.state] ?? '';
+  return fixes[redis.state === 'refused' && isRunning(node) ? 'silent' : redis.state] ?? '';
 }
 
 const fixes: Readonly<Partial<Record<RedisView['state'], string>>> = {

@@ -67,9 +67,9 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
 
 /** Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another agent. */
 function fenceLift(group: GroupFacts, verdict: PrimaryVerdict): EffectOf<'applyConfig'> | undefined {
-  const { current, settled, blocked } = verdict;
-  const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
-  const primary = isIdle ? primaryToOpenWhileIdle(group, verdict) : settled ? current : undefined;
+  const isIdle = group.spec.paused || verdict.blocked?.reason === Reason.OtherFailoverAgent;
+  if (!isIdle && !verdict.settled) return undefined;
+  const primary = isIdle ? primaryToOpenWhileIdle(group, verdict) : verdict.current;
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 

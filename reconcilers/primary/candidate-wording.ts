@@ -11,7 +11,7 @@ import { keepInConfig, redisCommand } from '../facts/redis-command.ts';
 import { otherAddresses } from '../facts/replication/node-addresses.ts';
 import { addressText } from '../facts/replication/replication-addresses.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
-import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
+import { hostProblem, nodeProblem } from '../facts/why-unusable.ts';
 import { worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Candidacy } from './candidacy.ts';
@@ -35,7 +35,7 @@ export const sidelinedNode = ({ group, node, from }: Pair): Finding => ({
 
 export const unreachableNode = ({ group, node, from }: Pair): Finding =>
   worded(
-    { reason: Reason.CandidateUnreachable, fact: `${node.name} ${redisProblem(node.redis, node.host)}.` },
+    { reason: Reason.CandidateUnreachable, fact: `${node.name} ${nodeProblem(node)}.` },
     from.primary === undefined ? howToStart(node) : (standbyAdvice(group, node) ?? howToReach(node, from)),
   );
 

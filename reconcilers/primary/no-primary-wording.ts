@@ -8,7 +8,7 @@ import type { ReplicaView } from '../facts/observation.ts';
 import { acceptDataOf, understudy } from '../facts/operator-command.ts';
 import { podNamedBy } from '../facts/pods.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
-import { redisFix, redisProblem } from '../facts/why-unusable.ts';
+import { nodeProblem, redisFix } from '../facts/why-unusable.ts';
 import { paragraph, worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -60,8 +60,8 @@ export function waitForAll(group: GroupFacts, unreachable: readonly NodeFacts[])
       why: 'All nodes carry the mark of one group, which knew them under other addresses.',
       step: say`If they are this group's servers, and no other controller manages them, run: ${understudy(group, 'accept-mark', mark)}`,
     });
-  const problems = unreachable.map(({ name, redis, host }) =>
-    worded({ why: `${name} ${redisProblem(redis, host)}.`, step: redisFix(redis, host) }),
+  const problems = unreachable.map((node) =>
+    worded({ why: `${node.name} ${nodeProblem(node)}.`, step: redisFix(node) }),
   );
   return worded({ reason, fact: 'No primary can be chosen until every node answers.' }, ...problems);
 }

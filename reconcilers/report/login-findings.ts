@@ -6,7 +6,7 @@ import { say } from '../facts/advice.ts';
 import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
-import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
+import { hostProblem, runningRedisProblem } from '../facts/why-unusable.ts';
 import { paragraph, worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -16,7 +16,7 @@ export function loginFindings(group: GroupFacts): Finding[] {
   return Object.entries(group.reports.failedLogins ?? {}).flatMap(([name, { redis, host }]) => {
     const findings: Finding[] = [];
     if (redis !== undefined) {
-      const problem = redis.state === 'refused' ? 'refuses connections to its port' : redisProblem(redis);
+      const problem = runningRedisProblem(redis);
       const fact = `The open connection to Redis on ${name} works, but a new one would not.`;
       const step = 'Fix that before Redis or the controller restarts.';
       findings.push(worded({ reason, subject: `${name}/redis`, fact, why: `${name} ${problem}.`, step }));

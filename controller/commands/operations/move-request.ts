@@ -3,7 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
+import { nodeProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
@@ -77,9 +77,9 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
 
 function refusalIfUnreachable(situation: Situation, to: string): RequestRefusal | undefined {
   const node = situation.observation.nodes.find(({ name }) => name === to);
-  const redis = node?.redis ?? { state: 'silent' };
-  if (redis.state === 'answers') return undefined;
-  return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis, node?.host)}.` };
+  if (node?.redis.state === 'answers') return undefined;
+  const problem = node === undefined ? 'does not answer' : nodeProblem(node);
+  return { reason: Reason.CandidateUnreachable, message: `${to} ${problem}.` };
 }
 
 export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {

@@ -13,6 +13,7 @@ import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { openOutage } from '../../facts/situation.ts';
 import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
+import { evidenceOf } from '../../primary/evidence.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
 import { Reason } from '../../reasons.ts';
 import { freshWatchdogStops } from '../../transition/history.ts';
@@ -215,13 +216,9 @@ function withResume(pass: Pass, { name, memory }: NodeFacts, open: Outage, promo
 }
 
 /** Whether a replica hears the primary, which may thus be serving although the controller cannot use it. */
-function isBackOutOfReach({ verdict, nodes }: Pass, { name, redis }: NodeFacts): boolean {
-  if (verdict.analysis?.reason === Reason.PrimaryIsolatedFromController) return true;
-  return (
-    repliesWithRejection(redis) &&
-    nodes.some(({ follows, replica }) => follows === name && replica?.link === 'up')
-  );
-}
+const isBackOutOfReach = (pass: Pass, primary: NodeFacts): boolean =>
+  pass.verdict.analysis?.reason === Reason.PrimaryIsolatedFromController ||
+  (repliesWithRejection(primary.redis) && evidenceOf(pass, primary).links === 'up');
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
 const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
