@@ -38,9 +38,13 @@ export function adviceIfExited(
     : undefined;
 }
 
-/** It has no command, since only an operator can tell a hang from a firewall, and weigh the loss. */
-const killAdvice =
-  'The controller does not kill Redis, because that would lose its unsaved writes. If it hangs and you accept that, kill its process.';
+/** Names no command, since only an operator can tell a hang from a firewall, and weigh the loss. */
+function hangAdvice({ nodes }: GroupFacts, name: string): string {
+  const away = othersThan(nodes, { name }).find(({ data }) => data === undefined);
+  return away === undefined
+    ? 'The controller does not kill Redis, because that would lose its unsaved writes. If it hangs and you accept that, kill its process.'
+    : `Bring ${away.name} back too: it may be able to take over.`;
+}
 
 export function unreachableAdvice(group: GroupFacts, { name, redis, host }: NodeFacts): Advice {
   const unit = redisUnitOn(host);
@@ -48,7 +52,7 @@ export function unreachableAdvice(group: GroupFacts, { name, redis, host }: Node
     return worded({
       why: whyRunningIsUnreachable(redis, unit.name),
       step: 'Check the network and the firewall in front of its port, and whether Redis hangs.',
-      more: redis.state === 'silent' ? killAdvice : undefined,
+      more: redis.state === 'silent' ? hangAdvice(group, name) : undefined,
     });
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const other = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);

@@ -282,6 +282,15 @@ test('status says what a kill of a hung successor costs, and that kill ends the 
   assert.equal(writable(group).length, 1);
 });
 
+test('status advises no kill of a hung primary while an unreachable standby may have its writes', async () => {
+  const group = await groupWithWatchdog();
+  group.world.cut('@', 'b', true);
+  group.world.hang('a');
+  await runLoop(group, 20);
+  assert.match(messageOf(group, 'PrimaryUnreachable'), /Bring b back too/);
+  assert.doesNotMatch(messageOf(group, 'PrimaryUnreachable'), /kill/);
+});
+
 test('the old primary is opened only once the lease of an isolated successor has expired', async () => {
   const group = await promotedBehindFirewall();
   for (const other of ['@host', 'a']) group.world.cut('b', other, true);
