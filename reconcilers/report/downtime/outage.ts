@@ -2,7 +2,6 @@ import { mapStrings } from '../../../crd/mask.ts';
 import { leaseSecondsOf } from '../../../crd/spec/policy-spec.ts';
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { repliesWithRejection } from '../../facts/clients/turned-away.ts';
 import { hasTooFewReplicas, isFenced } from '../../facts/closed-to-writes.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
@@ -13,7 +12,6 @@ import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { openOutage } from '../../facts/situation.ts';
 import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
-import { evidenceOf } from '../../primary/evidence.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
 import { Reason } from '../../reasons.ts';
 import { freshWatchdogStops } from '../../transition/history.ts';
@@ -161,7 +159,11 @@ function advanceOutage(pass: Pass): Outage | undefined {
   const stop = writeFault(pass, primary);
   if (stop !== undefined)
     return lacksWrites(open) ? open : withWriteStop(pass, open ?? newOutage(pass, stop), stop);
-  if (open !== undefined && lacksWrites(open) && isBackOutOfReach(pass, primary))
+  // It may be serving again if a replica hears it, or if it turns out to be open after it has rejected the controller.
+  const mayHaveResumed = verdict.settled
+    ? wasRejected(pass, primary)
+    : verdict.analysis?.reason === Reason.PrimaryIsolatedFromController;
+  if (open !== undefined && lacksWrites(open) && mayHaveResumed)
     return withUnseenResume(pass, open, pass.previous.nodes[primary.name]?.redisUnreachableAt);
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
@@ -215,10 +217,11 @@ function withResume(pass: Pass, { name, memory }: NodeFacts, open: Outage, promo
     : { ...open, writesResumeTime: stamp(wall, seenAt) };
 }
 
-/** Whether a replica hears the primary, which may thus be serving although the controller cannot use it. */
-const isBackOutOfReach = (pass: Pass, primary: NodeFacts): boolean =>
-  pass.verdict.analysis?.reason === Reason.PrimaryIsolatedFromController ||
-  (repliesWithRejection(primary.redis) && evidenceOf(pass, primary).links === 'up');
+/** Whether Redis itself rejected the previous probe. It may have been serving its other clients meanwhile. */
+function wasRejected({ previous }: Pass, { name }: NodeFacts): boolean {
+  const { turnsAway, previousView, drops } = previous.nodes[name] ?? {};
+  return turnsAway === true && previousView === undefined && drops === undefined;
+}
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
 const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>

@@ -480,3 +480,20 @@ test('an outage stays open if a primary that no replica hears turns the controll
   assert.ok(group.status.outage?.writesStopTime);
   assert.equal(group.status.outage.writesResumeTime, undefined);
 });
+
+test('a primary that is found open after it turned the controller away was down only as long as probes showed', async () => {
+  const group = await healthy();
+  const { world } = group;
+  world.power('b', false);
+  await runLoop(group, 10);
+  endProcess(world.get('a'), 'stopped', world.now);
+  await runLoop(group, 8);
+  startProcess(world.get('a'), world.now);
+  world.get('a').isFull = true;
+  await runLoop(group, 60);
+  world.get('a').isFull = false;
+  await runLoop(group, 5);
+  const { writesStopTime = '', writesResumeTime = '', atLeast } = group.status.outage ?? {};
+  const seconds = (Date.parse(writesResumeTime) - Date.parse(writesStopTime)) / 1000;
+  assert.ok(atLeast && seconds <= 8, JSON.stringify(group.status.outage));
+});
