@@ -124,16 +124,14 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
  * True if a failover may have promoted its target, which may accept writes and cannot be demoted. An old primary that
  * accepts writes already is left to its clients.
  */
-function mayServeUnseen(group: GroupFacts, { kind, from, to, fromEpoch }: Transition): boolean {
+function mayServeUnseen(group: GroupFacts, { kind, from, to }: Transition): boolean {
   if (kind !== 'Failover' || group.progress?.isUnpromoted === true) return false;
   const old = from === undefined ? undefined : nodeOf(group, from).primary;
   if (old !== undefined && !isFenced(old)) return false;
   const target = nodeOf(group, to);
-  if (repliesWithRejection(target.redis)) return true;
+  if (repliesWithRejection(target.redis) || redisUnitOn(target.host)?.state === 'running') return true;
   // The old primary would be opened now, so an isolated target counts until its watchdog has closed it.
-  if (old !== undefined && (refusesWritesInMs(target, group.now) ?? 0) > 0) return true;
-  const isAssigned = assignmentOf(target)?.role === 'primary' && assignedEpoch(target) > fromEpoch;
-  return redisUnitOn(target.host)?.state === 'running' && (isAssigned || target.memory.turnsAway === true);
+  return old !== undefined && (refusesWritesInMs(target, group.now) ?? 0) > 0;
 }
 
 /** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */

@@ -4,6 +4,7 @@ import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
@@ -110,7 +111,10 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const { status } = group;
   const { name, primary, replica, memory } = node;
   if (memory.run === undefined || status.currentPrimary !== name) return undefined;
-  if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
+  // An open change goes first, unless it is a failover whose target is away: that node may have the newer data.
+  const { transition: open } = status;
+  const isTargetAway = open?.kind === 'Failover' && nodeOf(group, open.to).data === undefined;
+  if ((open !== undefined && !isTargetAway) || isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
   const waitFor = (awaited: NodeFacts, data: ServerView): Advice | undefined => {
     const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
@@ -150,8 +154,9 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
 /** True if the node is unreachable, and may have newer data than the restarted primary. */
 function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
-  if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;
-  if (recorded.inSync) return true;
+  if (data !== undefined || off !== undefined) return false;
+  if (recorded?.inSync === true || group.status.transition?.to === node.name) return true;
+  if (recorded?.inSync === undefined) return false;
   // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
   const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
