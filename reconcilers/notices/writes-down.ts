@@ -19,6 +19,7 @@ const doubtfulReasons: readonly string[] = [
   Reason.PrimaryUnreachable,
   Reason.PrimaryUnusable,
   Reason.PrimaryUnverified,
+  Reason.PrimaryRestartedStale,
   Reason.PrimaryPortClosed,
   Reason.NoEligibleCandidate,
   Reason.NoPrimaryKnown,

@@ -53,11 +53,14 @@ const texts = {
     fact: `${name} does not answer, though its replicas heard from it a moment ago.`,
     why: 'The controller waits a little to see whether it is down.',
   }),
-  isolatedFromController: ({ name }) => ({
+  isolatedFromController: ({ name, redis }) => ({
     fact: `${name} is alive, but the controller cannot reach it.`,
     why: 'A replica still hears from it.',
     step: `Fix the network between the controller and ${name}.`,
-    more: 'A CLIENT PAUSE ALL there looks the same, and lasts until its timeout.',
+    more:
+      redis.state === 'silent'
+        ? 'A CLIENT PAUSE ALL there looks the same, and lasts until its timeout.'
+        : undefined,
   }),
   crashed: ({ name }) => ({
     fact: `Redis on ${name} has crashed.`,

@@ -3,6 +3,7 @@
 import { plural } from '../../crd/plural.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { redisUnitOn } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { resyncObstacle } from '../facts/replication/full-resync.ts';
@@ -11,13 +12,17 @@ import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Candidacy } from './candidacy.ts';
 
+/** A start does nothing for a Redis that runs, but hangs or is out of reach. */
+const howToRevive = ({ name, host }: NodeFacts, how = ''): string =>
+  redisUnitOn(host)?.state === 'running' ? `Get Redis on ${name} to answer again.` : `Start ${name}${how}.`;
+
 /** Adds the choice between the primary's data and `accept-data-of`. */
 export function askForData(finding: Finding, { group, node, from }: Candidacy): Finding {
   const command = acceptDataOf(group, node.name);
   const advice =
     from.data === undefined
       ? {
-          step: `Start ${from.name} with its data.`,
+          step: howToRevive(from, ' with its data'),
           more: say`To give that data up instead, run: ${command}`,
         }
       : { more: say`To continue with the data of ${node.name}, and give up what it lacks, run: ${command}` };
@@ -54,7 +59,7 @@ export const lostContact = ({ group, node, from }: Pick<Candidacy, 'group' | 'no
     reason: Reason.CandidateStalenessUnknown,
     fact: `${node.name} may be missing recent writes.`,
     why: `${from.name} may have taken some after ${node.name} lost contact with it.`,
-    step: `Start ${from.name}.`,
+    step: howToRevive(from),
     more: giveUp({ group, node }),
     asksForData: true,
   });

@@ -137,20 +137,26 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   return worded({ reason: Reason.FencingMissing, fact, why, step });
 }
 
+function rejectionTexts({ redis, data }: NodeFacts): readonly [problem: string, remedy: string] {
+  if (data !== undefined)
+    return ['turns new connections away', 'Raise maxclients, or close leaked connections.'];
+  if (redis.state === 'silent') return ['does not answer, and may admit nobody', 'Check whether it hangs.'];
+  return [
+    'turns the controller away',
+    'Close leaked connections or fix the login: until then, the controller cannot change a setting there.',
+  ];
+}
+
 /** Finds a primary that rejects new connections. Its watchdog may be unable to close it, so a failover waits longer. */
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
-  const { name, host, data, recorded } = node;
+  const { name, host, recorded } = node;
   const [lease, closing] = [recorded?.lease, closingOf(node)];
   if (lease === undefined || closing === undefined || !hasWatchdog(node) || host.state !== 'answers')
     return undefined;
   if (node.lastSeen?.refusesAlone === true || group.spec.failover.fencing === 'BestEffort') return undefined;
   if (isDependable(node.powerFence)) return undefined;
-  const whom = data === undefined ? 'the controller' : 'new connections';
-  const fact = `Redis on ${name} turns ${whom} away, so a failover cannot rely on its write fence.`;
-  const remedy =
-    data === undefined
-      ? 'Close leaked connections or fix the login: until then, the controller cannot change a setting there.'
-      : 'Raise maxclients, or close leaked connections.';
+  const [problem, remedy] = rejectionTexts(node);
+  const fact = `Redis on ${name} ${problem}, so a failover cannot rely on its write fence.`;
   const reason = Reason.WriteFenceUnproven;
   if (closing === 'byStop') {
     const seconds = Math.ceil(refusalByLeaseMs({ ...lease, closing }) / 1000);

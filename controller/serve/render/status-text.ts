@@ -126,7 +126,7 @@ interface ConditionTexts {
 const conditionTexts: Readonly<Record<string, ConditionTexts>> = {
   Ready: { unmet: 'The group is not ready', subject: 'The group' },
   PrimaryAvailable: { unmet: 'The primary is unavailable', subject: 'The primary' },
-  PrimaryAsRequested: { unmet: 'The primary is not the requested node', subject: 'The choice of primary' },
+  PrimaryAsRequested: { unmet: 'The primary is not where it should be', subject: 'The choice of primary' },
   ReplicaInSync: { unmet: 'A standby is not in sync', subject: 'Replication' },
   UnitsPlaced: { unmet: 'The programs do not run as they should', subject: 'The programs' },
   ProgramsAlive: { unmet: 'A heartbeat is missing', subject: 'The heartbeats' },

@@ -362,3 +362,50 @@ test('while a failover is paused, clients are not sent to the closed old primary
   const probe = (await group.situation()).observation.nodes;
   assert.equal(routesOf({ spec: group.spec, status: group.status, probe }).primary, undefined);
 });
+
+/** a crashes, and comes back without its data. The controller dies right after b's promotion, before b's host stores it. */
+async function promotedAndUnsaved(): Promise<SimGroup> {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  const b = world.get('b');
+  const storedEpoch = b.hook?.epoch;
+  endProcess(world.get('a'), 'crashed', world.now);
+  for (let pass = 0; pass < 20 && b.role !== 'primary'; pass += 1) {
+    group.meddling.killAfter = 3;
+    world.advance(500);
+    await group.pass();
+  }
+  group.meddling.killAfter = undefined;
+  assert.deepEqual([b.role, b.hook?.epoch], ['primary', storedEpoch]);
+  group.restart();
+  startProcess(world.get('a'), world.now);
+  return group;
+}
+
+test('the old primary stays closed while its successor runs behind a firewall, even if no host shows the promotion', async () => {
+  const group = await promotedAndUnsaved();
+  group.world.cut('@', 'b', true);
+  await runLoop(group, 120, { afterPass: () => assert.ok(!writable(group).includes('a')) });
+  group.world.cut('@', 'b', false);
+  assert.ok(await group.settle());
+  assert.deepEqual(group.world.writesOn('b'), [...group.world.acknowledged]);
+});
+
+test('an old primary that has lost data waits for a successor that is away, as for any standby', async () => {
+  const group = await promotedAndUnsaved();
+  for (const other of ['@', '@host', 'a']) group.world.cut('b', other, true);
+  await runLoop(group, 60, { afterPass: () => assert.ok(!writable(group).includes('a')) });
+  for (const other of ['@', '@host', 'a']) group.world.cut('b', other, false);
+  assert.ok(await group.settle());
+  assert.deepEqual(group.world.writesOn('b'), [...group.world.acknowledged]);
+});
+
+test('the headline of a paused primary that has restarted with less data warns that writes may be down', async () => {
+  const group = await groupWithWatchdog();
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  endProcess(group.world.get('a'), 'crashed', group.world.now);
+  startProcess(group.world.get('a'), group.world.now);
+  await runLoop(group, 5);
+  assert.match(headlineOf(group.status)?.message ?? '', /^Writes may be down\..*understudy resume/);
+});
