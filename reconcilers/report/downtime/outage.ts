@@ -172,10 +172,11 @@ function advanceOutage(pass: Pass): Outage | undefined {
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
   // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The second case
   // needs its own test, because the takeover has used up the one pass in which `justResumed` is true.
+  const { knownRole, previousView } = pass.previous.nodes[primary.name] ?? {};
+  const wasNotSeenAsReplica = knownRole === 'primary' || previousView === undefined;
   const isResumeUnseen =
     promotedAt === undefined &&
-    (justResumed(pass) ||
-      (isPromoted && pass.previous.nodes[primary.name]?.knownRole === 'primary' && progress !== undefined));
+    (justResumed(pass) || (isPromoted && wasNotSeenAsReplica && progress !== undefined));
   const stopped = withoutLastLease(pass, open);
   const resumed = isResumeUnseen
     ? withUnseenResume(pass, stopped)

@@ -409,3 +409,14 @@ test('the headline of a paused primary that has restarted with less data warns t
   await runLoop(group, 5);
   assert.match(headlineOf(group.status)?.message ?? '', /^Writes may be down\..*understudy resume/);
 });
+
+test('the time in which a promoted successor served behind a firewall is not reported as downtime', async () => {
+  const group = await promotedAndUnsaved();
+  group.world.cut('@', 'b', true);
+  await runLoop(group, 30, { afterPass: () => assert.deepEqual(writable(group), ['b']) });
+  group.world.cut('@', 'b', false);
+  assert.ok(await group.settle());
+  const { writesStopTime = '', writesResumeTime = '', atLeast } = group.status.lastTransition?.outage ?? {};
+  const seconds = (Date.parse(writesResumeTime) - Date.parse(writesStopTime)) / 1000;
+  assert.ok(atLeast && seconds <= 2, JSON.stringify(group.status.lastTransition?.outage));
+});
