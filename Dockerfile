@@ -1,4 +1,4 @@
-# The controller as an image: docker build -t registry.invalid/understudy:0.8.0 .
+# The controller as an image: docker build -t registry.invalid/understudy:0.9.0 .
 ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

@@ -10,7 +10,7 @@ spec:
     # Put your release's image in place of registry.invalid/understudy. Argo CD wants no oci:// here.
     repoURL: registry.invalid/understudy/charts
     chart: understudy
-    targetRevision: 0.8.0
+    targetRevision: 0.9.0
   destination:
     server: https://kubernetes.default.svc
     namespace: understudy-system

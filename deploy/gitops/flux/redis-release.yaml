@@ -7,7 +7,7 @@ metadata:
 spec:
   interval: 10m
   url: oci://registry.invalid/understudy/charts/understudy-redis
-  ref: { tag: 0.8.0 }
+  ref: { tag: 0.9.0 }
   layerSelector: { mediaType: application/vnd.cncf.helm.chart.content.v1.tar+gzip, operation: copy }
 ---
 apiVersion: helm.toolkit.fluxcd.io/v2

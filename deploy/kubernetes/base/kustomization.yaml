@@ -15,4 +15,4 @@ images:
   # Add newName: where you have pushed the image to. Nobody can register a name that ends in .invalid (RFC 2606), so
   # that without it nothing runs, and never an image of somebody else.
   - name: registry.invalid/understudy
-    newTag: 0.8.0
+    newTag: 0.9.0
