@@ -1,5 +1,6 @@
 /** The commits of the releases that have a Debian package, newest first. The tests of upgrades start from these. */
 export const packagedReleases = [
+  'e35e6f30',
   '87a81891',
   'be35dbaa',
   '559c4dad',
