@@ -1,6 +1,7 @@
 /**
  * Estimates how far key expiry explains fewer keys, a greater offset or a larger AOF (docs/design/lineage.md#expiry).
  */
+import { countsNoWrite } from './change-count.ts';
 import type { ContentResult } from './content.ts';
 import { branchOf, hasNoPosition, hasOnlyItsDisk, isOnlyProtocol, noOffset, type Server } from './history.ts';
 import type { Run } from './run.ts';
@@ -66,8 +67,8 @@ export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean 
   keysWithTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
 
 /** True if no write shows since the start. Only `loaded` is proof: FLUSHALL and DEBUG RELOAD reset `unsavedChanges`. */
-const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
-  loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
+const seemsUnwritten = (server: Server): boolean =>
+  server.loaded !== undefined || (countsNoWrite(server) && server.lastSave === undefined);
 
 /** If only expiry seems to have moved a present or demoted primary's offset, resets it to where its ID began. */
 export function withoutExpiry(server: Server): Server {
@@ -88,7 +89,7 @@ export function writtenSinceStart(server: Server, run: Run | undefined): number 
   const bytes = offsetGrowth(server, run);
   // A save resets `unsavedChanges`, so 0 rules out writes only if expiry or PINGs can explain the offset's growth.
   const isExplained = mayHaveExpired(server) || isOnlyProtocol(bytes, Number.POSITIVE_INFINITY);
-  return server.unsavedChanges === 0 && isExplained ? 0 : bytes;
+  return countsNoWrite(server) && isExplained ? 0 : bytes;
 }
 
 function offsetGrowth({ role, offset, previousEndOffset }: Server, run: Run | undefined): number {

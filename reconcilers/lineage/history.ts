@@ -29,6 +29,8 @@ export interface Server extends History {
   /** Keys and hash fields that have expired since its start, unless that is 0. */
   readonly expiredKeys?: number;
   readonly expiredFields?: number;
+  /** Those of `expiredKeys` that it dropped while it loaded an RDB. */
+  readonly expiredAtLoad?: number;
   /** The replication ID that the node had before it was promoted without the controller. */
   readonly tookOver?: string | undefined;
   readonly link?: 'up' | 'down' | 'syncing';

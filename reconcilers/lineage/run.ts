@@ -1,3 +1,4 @@
+import { type Counters, seemsOnlyExpired } from './change-count.ts';
 import { type Changes, changesOf, hasOnlyExpired } from './expiry.ts';
 import {
   type History,
@@ -9,18 +10,17 @@ import {
 } from './history.ts';
 
 /** What the controller remembers of one Redis process (one `run_id`), to tell whether and when clients wrote to it. */
-export interface Run extends Changes {
+export interface Run extends Counters {
   readonly runId: string;
   /** When (ms) it first answered. */
   readonly since: number;
   readonly replicationId?: string;
   readonly loaded?: History['loaded'];
-  readonly keys: number;
   readonly persistentKeys?: number | undefined;
   readonly expiringHashes?: number | undefined;
   readonly aofBytes?: number | undefined;
   readonly hasNoBacklog?: boolean | undefined;
-  /** Its offset or key count has changed since it first answered, other than by keys that have expired. */
+  /** Its offset or key count has changed since it first answered, in a way that expiry does not seem to explain. */
   readonly hasChanged?: boolean;
   /** Its first offset, if it had no backlog then. Loading an AOF may have advanced it, so it shows no client writes. */
   readonly startOffset?: number | undefined;
@@ -40,7 +40,7 @@ export function processAfter(
   const { runId, replicationId, offset, keys, aofBytes, hasNoBacklog } = server;
   const sameRun = before?.runId === runId ? before : undefined;
   const differs = sameRun !== undefined && (sameRun.keys !== keys || sameRun.position?.offset !== offset);
-  const hasChanged = sameRun?.hasChanged === true || (differs && !hasOnlyExpired(server, sameRun));
+  const hasChanged = sameRun?.hasChanged === true || (differs && !seemsOnlyExpired(server, sameRun));
   const position = mayBeFlushed(server) ? undefined : { replicationId, offset };
   const written = lastWriteIfIdle(sameRun, server, now) ?? { offset, at: now };
   const startOffset = sameRun === undefined && hasNoBacklog === true ? offset : sameRun?.startOffset;
@@ -53,6 +53,8 @@ export function processAfter(
     keys,
     persistentKeys: server.persistentKeys,
     expiringHashes: server.expiringHashes,
+    expiredKeys: server.expiredKeys ?? 0,
+    expiredFields: server.expiredFields ?? 0,
     aofBytes,
     ...changesOf(server),
     hasNoBacklog,

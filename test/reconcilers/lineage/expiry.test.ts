@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { hasOnlyExpired } from '../../../reconcilers/lineage/expiry.ts';
 import type { Server } from '../../../reconcilers/lineage/history.ts';
 import { hasMoreKeys, holdsLostData, writersSince } from '../../../reconcilers/lineage/ranking.ts';
 import { restartOf } from '../../../reconcilers/lineage/restart.ts';
@@ -60,6 +61,31 @@ test('a save between two probes hides no write', () => {
   assert.deepEqual([hasChanged({}), hasChanged({ lastSave: 7 })], [false, true]);
 });
 
+const [valkey91, valkey92] = ['Valkey 9.1.3', 'Valkey 9.2.2'];
+for (const [what, change, isWrite] of [
+  ['Valkey 9.2 counts the keys that expire', { version: valkey92, unsavedChanges: 8 }, false],
+  ['Valkey 9.2 counts only some of them', { version: valkey92, unsavedChanges: 6 }, false],
+  ['a newer Redis counts them', { version: 'Redis 10.0.0', unsavedChanges: 8 }, false],
+  ['their expiry causes a save', { version: valkey92, unsavedChanges: 1, lastSave: 7 }, false],
+  ['keys expire during a save', { unsavedChanges: 0, lastSave: 7 }, false],
+  ['Valkey 9.2 counts more than has expired', { version: valkey92, unsavedChanges: 9 }, true],
+  ['a key that has expired is set again', { version: valkey92, unsavedChanges: 8, keys: 98 }, true],
+  ['Valkey 9.1 counts anything', { version: valkey91, unsavedChanges: 6 }, true],
+] as const)
+  test(`a primary seems to have had ${isWrite ? 'a' : 'no'} write if ${what}`, () => {
+    const first = processAfter(undefined, server({ keys: 100, unsavedChanges: 5, expiredKeys: 1 }), 0);
+    const next = processAfter(first, server({ keys: 97, expiredKeys: 4, offset: 90, ...change }), 1_000);
+    assert.equal(next?.hasChanged, isWrite);
+  });
+
+test('an unchanged count of changes is a proof only on a server whose counting is known', () => {
+  const proves = (version: string): boolean =>
+    hasOnlyExpired(server({ version, unsavedChanges: 5 }), { unsavedChanges: 5 });
+  const known = ['Redis 6.2.7', 'Redis 8.8.0', 'Redis 8.12.2', 'Valkey 8.1.0', valkey92];
+  const newer = ['Redis 8.14.0', 'Redis 10.0.0', 'Valkey 9.3.0', 'Valkey 255.255.255'];
+  assert.deepEqual([...known, ...newer].filter(proves), known);
+});
+
 const branch = { previousReplicationId: 'old', previousEndOffset: 5_001 };
 
 for (const [what, change, bytes] of [
@@ -68,6 +94,16 @@ for (const [what, change, bytes] of [
     'has saved after an expiry',
     { ...branch, offset: 5_400, unsavedChanges: 0, lastSave: 7, expiredKeys: 9 },
     0,
+  ],
+  [
+    'counts its expired keys as changes',
+    { ...branch, offset: 5_400, version: valkey92, unsavedChanges: 9, expiredKeys: 9 },
+    0,
+  ],
+  [
+    'counts changes, although keys expired only while it loaded',
+    { ...branch, offset: 5_400, version: valkey92, unsavedChanges: 9, expiredKeys: 9, expiredAtLoad: 9 },
+    400,
   ],
   ['has appended the expiry of fields to its AOF', { aofBytes: 9_400, expiredFields: 9 }, 0],
   ['has more in its AOF although no field has expired', { aofBytes: 9_400 }, 400],
@@ -88,6 +124,7 @@ test('expiry on a standby that has restarted as a primary is no write that the p
     return [holdsLostData(past, standby, primary), writersSince(past, standby, incumbent)];
   };
   assert.deepEqual(judged({}), [false, undefined]);
+  assert.deepEqual(judged({ version: valkey92, unsavedChanges: 9, expiredKeys: 9 }), [false, undefined]);
   assert.deepEqual(judged({ unsavedChanges: 1 }), [true, 'branch']);
   assert.deepEqual(judged({ lastSave: 7, expiredFields: 300 }), [true, 'branch']);
 });

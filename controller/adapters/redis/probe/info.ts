@@ -190,7 +190,9 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   const lastSave = lastSaveIn(info);
   if (lastSave !== undefined) data.lastSave = lastSave;
   if (expiringHashes) data.expiringHashes = expiringHashes;
-  const expiredKeys = (uintOf(info, 'expired_keys') ?? 0) + (uintOf(info, 'rdb_last_load_keys_expired') ?? 0);
+  const expiredAtLoad = uintOf(info, 'rdb_last_load_keys_expired') ?? 0;
+  if (expiredAtLoad) data.expiredAtLoad = expiredAtLoad;
+  const expiredKeys = (uintOf(info, 'expired_keys') ?? 0) + expiredAtLoad;
   if (expiredKeys) data.expiredKeys = expiredKeys;
   const expiredFields = uintOf(info, 'expired_subkeys') ?? uintOf(info, 'expired_fields');
   if (expiredFields) data.expiredFields = expiredFields;

@@ -1,6 +1,12 @@
 import { ledgerOf } from '../../../../reconcilers/facts/group-facts.ts';
-import type { NodeObservation, Observation, PrimaryView } from '../../../../reconcilers/facts/observation.ts';
+import type {
+  NodeObservation,
+  Observation,
+  PrimaryView,
+  ServerView,
+} from '../../../../reconcilers/facts/observation.ts';
 import { isSameAddress } from '../../../../reconcilers/facts/replication/replication-addresses.ts';
+import { type Counters, seemsOnlyExpired } from '../../../../reconcilers/lineage/change-count.ts';
 import { compare } from '../../../../reconcilers/lineage/compare.ts';
 import type { ContentComparison, ContentResult } from '../../../../reconcilers/lineage/content.ts';
 import type { Ledger } from '../../../../reconcilers/lineage/history.ts';
@@ -27,8 +33,8 @@ export interface Pair {
 
 interface Comparison {
   readonly nodes: ReadonlyMap<string, GroupNode>;
-  /** The primary's `rdb_changes_since_last_save` when the comparison began. */
-  readonly changes: number | undefined;
+  /** The primary's counters when the comparison began. */
+  readonly counters: Counters | undefined;
   readonly result: ContentResult;
 }
 
@@ -76,7 +82,7 @@ export class ContentPoller implements Poller {
           : compareKeys();
       const result = await comparing.catch((): ContentResult => ({ state: 'failed' }));
       if (!signal.aborted) this.#onResult();
-      return { result, nodes, changes: changesOf(pair.primary, seen) };
+      return { result, nodes, counters: viewOf(pair.primary, seen) };
     });
     return job.result?.result ?? { state: 'running' };
   }
@@ -93,9 +99,9 @@ async function proveOrCompare(
   return result.state === 'different' && (await prove()) ? { state: 'equal' } : result;
 }
 
-function changesOf(node: string, seen: Observation): number | undefined {
+function viewOf(node: string, seen: Observation): ServerView | undefined {
   const redis = seen.nodes.find(({ name }) => name === node)?.redis;
-  return redis?.state === 'answers' ? redis.unsavedChanges : undefined;
+  return redis?.state === 'answers' ? redis : undefined;
 }
 
 /**
@@ -109,10 +115,15 @@ function isOutdated(
 ): boolean {
   if (comparison === undefined || pair === undefined)
     return pair === undefined && comparison?.result.state !== 'different';
-  const { result, changes } = comparison;
+  const { result, counters } = comparison;
   if (result.state !== 'different') return result.state !== 'equal' && comparison.nodes !== nodes;
   // A promoted pair's result may say that `primary` had no write since its start. Its first write makes that untrue.
-  return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
+  if (pair.isPromoted !== true || !result.isPrimaryUnchanged) return false;
+  const primary = viewOf(pair.primary, seen);
+  return (
+    primary?.unsavedChanges !== counters?.unsavedChanges &&
+    !(primary && counters && seemsOnlyExpired(primary, counters))
+  );
 }
 
 interface PairContext {
