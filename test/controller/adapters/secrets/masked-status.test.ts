@@ -24,3 +24,21 @@ test('a record without news is dropped, unless a lift waits for it', () => {
   assert.deepEqual(masked([record('hunter2')], status), []);
   assert.deepEqual(masked([record('hunter2'), lift], status), [record('[redacted]'), lift]);
 });
+
+function storedFinding(text: string) {
+  const parts = { message: text, fact: text, why: text, step: text, more: text };
+  const status: Status = { findings: [{ reason: 'Any', severity: 'info', subject: 'a', ...parts }] };
+  const [action] = masked([{ kind: 'record', status }], {});
+  const { message, fact, why, step, more } =
+    (action?.kind === 'record' && action.status.findings?.[0]) || assert.fail();
+  return [message, fact, why, step, more];
+}
+
+test('each part of a finding is masked like its message', () => {
+  assert.deepEqual(storedFinding('password=hunter2'), Array(5).fill('password=[redacted]'));
+});
+
+test('a text of any length is stored short, and in a form that PostgreSQL accepts', () => {
+  for (const text of storedFinding(`\0x${'😀'.repeat(100_000)}`))
+    assert.ok(text !== undefined && text.length <= 8_000 && text.isWellFormed() && !text.includes('\0'));
+});
