@@ -1,10 +1,10 @@
 # Finds where Redis's role, ACL users and modules are declared. Since Redis 7, CONFIG REWRITE copies all users and modules
 # into redis.conf, and Redis does not start if an included file or its command line declares one again.
 
-# Prints "role FILE HOST PORT" for the last replicaof in the files, and "declares KIND NAME PLACE" for each user, loadmodule,
-# aclfile and include, encoded as by read_config. PLACE is a file, or - for the command line. KIND is "unread" for a place
-# that cannot be checked. A user of the resync guard gets a second line, whose KIND is "enabled" or "disabled". Rules and
-# passwords are never printed.
+# Prints "role FILE HOST PORT" for the last replicaof in the files, and "declares KIND NAME PLACE" for each user, ACL role,
+# loadmodule, aclfile and include, encoded as by read_config. PLACE is a file, or - for the command line. KIND is "unread" for
+# a place that cannot be checked. A user of the resync guard gets a second line, whose KIND is "enabled" or "disabled". Rules
+# and passwords are never printed.
 print_declarations() ( # CONFIG_FILE
   directives=$(read_config "$1") || exit 0
   printf '%s\n' "$directives" | FILE=$1 awk "$user_reader"'
@@ -12,7 +12,7 @@ print_declarations() ( # CONFIG_FILE
     $4 ~ /^(replicaof|slaveof)$/ && $1 != "-" { role = $1 " " $5 " " $6 }
     { gsub(/\\0040/, " ", $1) }
     $4 == "#unread" { print "declares unread -", $5 }
-    $4 ~ /^(user|loadmodule|aclfile|include)$/ && NF > 4 { print "declares", $4, $5, $1 }
+    $4 ~ /^(user|role|loadmodule|aclfile|include)$/ && NF > 4 { print "declares", $4, $5, $1 }
     $4 == "user" && $5 ~ /^understudy-replica-/ {
       read_user(user)
       print "declares", (user["enabled"] ? "enabled" : "disabled"), $5, $1
@@ -53,7 +53,7 @@ rewrite_hazard() (
     [ "$place" != - ] || place='the command line of Redis'
     case $directive in
       unread) printf '%s\n' "$place cannot be checked for users and modules" ;;
-      user | loadmodule) [ "$(decoded "$place")" = "$config" ] || printf '%s\n' "$place has '$directive $argument'" ;;
+      user | role | loadmodule) [ "$(decoded "$place")" = "$config" ] || printf '%s\n' "$place has '$directive $argument'" ;;
     esac
   done | head -n 1
 )

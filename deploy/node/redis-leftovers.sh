@@ -58,7 +58,7 @@ copied_settings() {
       return sprintf("%.0f", word * (unit ~ /k/ ? size : unit ~ /m/ ? size * size : unit ~ /g/ ? size * size * size : 1))
     }
     NR == 1 { main = $1 }
-    $4 ~ /^(user|loadmodule|include|rename-command|#unread)$/ { next }
+    $4 ~ /^(user|role|loadmodule|include|rename-command|#unread)$/ { next }
     {
       name = $4; value = ""
       sub(/slave/, "replica", name); sub(/ziplist/, "listpack", name); sub(/primary/, "master", name)

@@ -146,9 +146,9 @@ const configFindings = ({ nodes }: ExaminedGroup): WithFix<Finding>[] =>
   });
 
 function duplicates(node: string, { loaded, declared = [] }: StartupConfig): Finding[] {
-  return declared.filter(mustBeUnique).flatMap((second): Finding[] => {
-    const first = declared.find(({ kind, name }) => kind === second.kind && name === second.name);
-    if (first === undefined || first === second) return [];
+  const byName = Map.groupBy(declared.filter(mustBeUnique), ({ kind, name }) => `${kind} ${name}`);
+  return [...byName.values()].flatMap(([first, second]): Finding[] => {
+    if (first === undefined || second === undefined) return [];
     const isFatal = loaded.rejectsDuplicates || second.kind === 'loadmodule';
     const extra = second.place === loaded.file ? first : second;
     const message = `Redis on ${node} will not start ${isFatal ? 'again' : 'after an upgrade to Redis 7'}: '${second.kind} ${second.name}' is declared twice, in ${placeName(first)} and in ${placeName(second)}. Remove the duplicate from ${placeName(extra)}.`;
@@ -158,9 +158,9 @@ function duplicates(node: string, { loaded, declared = [] }: StartupConfig): Fin
 
 function usersBesideAclFile(node: string, { declared = [] }: StartupConfig): Finding[] {
   const find = (kind: Declaration['kind']) => declared.find((one) => one.kind === kind);
-  const [user, aclFile] = [find('user'), find('aclfile')];
+  const [user, aclFile] = [find('user') ?? find('role'), find('aclfile')];
   if (user === undefined || aclFile === undefined) return [];
-  const message = `Redis on ${node} will not start again: it has an aclfile, and ${placeName(user)} declares 'user ${user.name}'. Move every user line to ${aclFile.name}.`;
+  const message = `Redis on ${node} will not start again: it has an aclfile, and ${placeName(user)} declares '${user.kind} ${user.name}'. Move every ${user.kind} line to ${aclFile.name}.`;
   return [{ reason: 'config-damaged', message }];
 }
 

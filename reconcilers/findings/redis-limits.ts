@@ -5,6 +5,7 @@ import { say } from '../facts/advice.ts';
 import { clientShare } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
+import { firstFew } from '../facts/outside-text.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { isPersistent } from '../facts/replication/server-abilities.ts';
@@ -154,7 +155,7 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
       : mayFollow || primary !== undefined;
   });
   if (unknown.length <= maybeAliased.length) return undefined;
-  const addressList = `${maybeAliased.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
+  const addressList = `${maybeAliased.length === 0 ? '' : 'among '}${firstFew(unknown.sort())}`;
   return worded({
     reason,
     subject: name,

@@ -1,5 +1,5 @@
 import { say } from '../facts/advice.ts';
-import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
+import { aclCommandsFor, gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { worded } from '../facts/wording.ts';
@@ -10,13 +10,18 @@ export function lockedOutClients({ spec }: GroupFacts, from: NodeFacts, to: Node
   // The loop reads `connectedUsers` only on demand, as before a non-urgent move (controller/loop/pass/client-needs.ts).
   const connected = from.data?.connectedUsers;
   if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
-  const gaps = userGaps(from.data, to.data).filter(({ user }) => connected.includes(user));
+  const connectedUsers = new Set(connected);
+  const gaps = userGaps(from.data, to.data).filter(({ user }) => connectedUsers.has(user));
   if (gaps.length === 0) return undefined;
+  const commands = aclCommandsFor(
+    [from.data, to.data],
+    gaps.map(({ user }) => user),
+  );
   return worded({
     reason: Reason.ClientsLockedOut,
     subject: to.name,
     fact: `Clients of ${from.name} would be locked out: ${gapTexts(gaps, to.name).join('; ')}.`,
-    why: `Redis does not replicate users, so set them on ${to.name} with ACL SETUSER.`,
+    why: `Redis does not replicate users, so set them on ${to.name} with ${commands}.`,
     step: say`To see their rules, run on ${from.name}: ${redisCommand(spec, from, ['ACL', 'LIST'])}`,
     more: keepInAcl,
   });

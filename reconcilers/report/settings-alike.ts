@@ -1,17 +1,15 @@
 import { forCount } from '../../crd/plural.ts';
-import { say } from '../facts/advice.ts';
-import { userGaps } from '../facts/clients/locked-out.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isSame } from '../facts/is-same.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { groupUser, keepInAcl, redisCommand } from '../facts/redis-command.ts';
+import { excerpt, firstFew } from '../facts/outside-text.ts';
 import { missingModules, releaseOf } from '../facts/replication/server-abilities.ts';
 import { worded } from '../facts/wording.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
 import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
+import { userDifferences } from './user-differences.ts';
 
 type Difference = Omit<Finding, 'reason'>;
 
@@ -46,7 +44,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
       ...configDifferences(pair),
-      ...userDifferences(pair),
+      ...userDifferences({ spec, primary: from, standby: other }),
     ];
   });
   return [...differences, ...fileDifferences(group, from)].map(asFinding);
@@ -97,14 +95,25 @@ function versionDifference({ primary, node, wanted, shown }: NodePair): string[]
 function moduleDifferences(pair: NodePair): Difference[] {
   if (versionDifference(pair).length > 0) return [];
   const { primary, node, wanted, shown } = pair;
-  const lacking = (name: string, modules: readonly string[]): Difference[] =>
-    modules.map((module) => ({
-      subject: `${name}/module/${module}`,
-      message: `The module ${module} is missing on ${name}. As a replica, ${name} drops that module's writes. Add its loadmodule line to ${name}'s redis.conf and restart Redis there.`,
-    }));
   return [
-    ...lacking(node, missingModules(shown, wanted)),
-    ...lacking(primary, missingModules(wanted, shown)),
+    ...lackingModules(node, missingModules(shown, wanted)),
+    ...lackingModules(primary, missingModules(wanted, shown)),
+  ];
+}
+
+function lackingModules(node: string, modules: readonly string[]): Difference[] {
+  if (modules.length === 0) return [];
+  const names = firstFew(modules);
+  return [
+    modules.length === 1
+      ? {
+          subject: `${node}/module/${names}`,
+          message: `The module ${names} is missing on ${node}. As a replica, ${node} drops that module's writes. Add its loadmodule line to ${node}'s redis.conf and restart Redis there.`,
+        }
+      : {
+          subject: `${node}/module`,
+          message: `The modules ${names} are missing on ${node}. As a replica, ${node} drops their writes. Add their loadmodule lines to ${node}'s redis.conf and restart Redis there.`,
+        },
   ];
 }
 
@@ -124,7 +133,9 @@ function configDifferences(pair: NodePair): Difference[] {
 
 function howToAlign({ group, from, other }: NodePair, name: string, value: string | undefined): string {
   const choose = `To choose, set spec.redis.config.${name}.`;
-  if (value === undefined) return `Either may be the one that your programs need. ${choose}`;
+  // A value that the message has shortened cannot be pasted.
+  if (value === undefined || excerpt(value) !== value)
+    return `Either may be the one that your programs need. ${choose}`;
   const lacking = from.data?.config[name] === value ? other : from;
   if (name === 'databases')
     return `Set it to ${value} in the redis.conf of ${lacking.name}, and restart Redis while that node is a standby.`;
@@ -152,35 +163,4 @@ function saferValue(name: string, one: string, other: string): string | undefine
   return both.find((value) => all.every((flag) => flagsOf(value).includes(flag))) ?? all.join('');
 }
 
-const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${value}"`);
-
-/** Reports ACL users that differ. Skips the user in `spec.redis.auth`, whose password may be in rotation. */
-function userDifferences({ spec, primary, node, wanted, shown, from, other }: NodePair): Difference[] {
-  const [ones, theirs] = [wanted.users, shown.users];
-  if (ones === undefined || theirs === undefined) return [];
-  const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])].sort();
-  // Omit the ACL categories: only some probes read them, so the result would flap.
-  const [one, another] = [
-    { users: ones, version: wanted.version },
-    { users: theirs, version: shown.version },
-  ];
-  const lacking = [...userGaps(one, another), ...userGaps(another, one)].map(({ user }) => user);
-  return names.flatMap((name) => {
-    const isAlike = !lacking.includes(name) && isSame(ones[name]?.flags, theirs[name]?.flags);
-    if (name === groupUser(spec) || isAlike) return [];
-    const subject = `${node}/user/${name}`;
-    const [source, lacks] = ones[name] === undefined ? [other, primary] : [from, node];
-    const isMissing = ones[name] === undefined || theirs[name] === undefined;
-    return worded({
-      subject,
-      fact: isMissing
-        ? `The ACL user ${name} is missing on ${lacks}.`
-        : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}.`,
-      why: isMissing
-        ? `Set it there with ACL SETUSER, as on ${source.name}.`
-        : 'Give both the ones that its clients need, with ACL SETUSER.',
-      step: say`To see its rules, run on ${source.name}: ${redisCommand(spec, source, ['ACL', 'LIST'])}`,
-      more: keepInAcl,
-    });
-  });
-}
+const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? excerpt(value) : `"${excerpt(value)}"`);

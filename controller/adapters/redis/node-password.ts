@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Secret } from '../../ports/secret.ts';
+import { selfContainedRules } from './acl-list.ts';
 import { type Answer, type Command, list } from './answers.ts';
 import { isGuardUser } from './guard/guard-users.ts';
 import { withoutMark } from './membership/group-mark.ts';
@@ -102,14 +103,13 @@ export class NodePassword {
    * During a rotation all are kept, since any of them may be the previous one.
    */
   directive(aclList: readonly string[], getUserReply: Answer | undefined): string | undefined {
-    const start = `user ${this.#username ?? 'default'} `;
-    const listed = aclList.find((line) => line.startsWith(start))?.slice(start.length);
+    const user = this.#username ?? 'default';
     const hashes = getUserReply === undefined ? [hashOf(this.#current)] : hashesIn(getUserReply);
-    const rules = listed?.split(' ') ?? hashes.map((hash) => `#${hash}`);
+    const rules = selfContainedRules(aclList, user) ?? hashes.map((hash) => `#${hash}`);
     const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
     const keepsAll = this.#isRotationRecorded || this.#isNew;
     const kept = rules.filter((rule) => keepsAll || !rule.startsWith('#') || ours.includes(rule.slice(1)));
-    return kept.some((rule) => rule.startsWith('#')) ? start + kept.join(' ') : undefined;
+    return kept.some((rule) => rule.startsWith('#')) ? `user ${user} ${kept.join(' ')}` : undefined;
   }
 
   /** Adds the current password to the others. Only its hash is sent, so the password is in no command. */

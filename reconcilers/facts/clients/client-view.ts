@@ -14,8 +14,10 @@ export interface AclUser {
   readonly isEnabled: boolean;
   /** A digest of each password's hash. `any`: the user has `nopass`. */
   readonly passwords: readonly string[] | 'any';
-  /** Its own rules, then its selectors. */
+  /** Its own rules, then its selectors, then those of its roles. */
   readonly rights: readonly Rights[];
+  /** It is a member of an ACL role (Valkey 9.2 and later). */
+  readonly hasRoles?: true;
   /** Flags that grant nothing, such as `skip-sanitize-payload`. */
   readonly flags: readonly string[];
 }

@@ -1,7 +1,9 @@
 import { plural } from '../../../crd/plural.ts';
 import { isSame } from '../is-same.ts';
+import { excerpt } from '../outside-text.ts';
 import type { AclUser, ClientView } from './client-view.ts';
-import { type CommandComparison, missingRights } from './user-rights.ts';
+import type { CommandComparison } from './command-rights.ts';
+import { type MissingRights, rightsComparer } from './user-rights.ts';
 
 export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> {
   readonly version?: string | undefined;
@@ -27,9 +29,10 @@ export function userGaps(
   const { users: wanted = {} } = from;
   const { users: offered } = to;
   if (offered === undefined) return [];
+  const missingRights = rightsComparer(comparison);
   return Object.entries(wanted).flatMap(([user, rules]) => {
     const other = Object.hasOwn(offered, user) ? offered[user] : undefined;
-    const lack = rules.isEnabled ? describeGap(user, rules, other, comparison) : undefined;
+    const lack = rules.isEnabled ? describeGap(user, rules, other, missingRights) : undefined;
     return lack === undefined ? [] : [{ user, lack }];
   });
 }
@@ -51,7 +54,7 @@ function describeGap(
   user: string,
   wanted: AclUser,
   offered: AclUser | undefined,
-  comparison: CommandComparison,
+  missingRights: MissingRights,
 ): string | undefined {
   if (offered === undefined) return 'is missing';
   if (!offered.isEnabled) return 'is disabled';
@@ -59,22 +62,18 @@ function describeGap(
   if (known === 'any' && accepted !== 'any') return 'needs a password';
   // AUTH without a user name is an error where the default user has no password.
   if (known !== 'any' && accepted === 'any' && user === 'default') return 'has no password, so AUTH fails';
-  if (known !== 'any' && accepted !== 'any' && known.some((one) => !accepted.includes(one)))
+  if (known !== 'any' && accepted !== 'any' && !new Set(known).isSubsetOf(new Set(accepted)))
     return 'lacks a password';
-  const missing = wanted.rights
-    .filter(({ commands }) => commands.some((rule) => rule.startsWith('+')))
-    .flatMap((rights) => {
-      const gaps = offered.rights.map((other) => missingRights(rights, other, comparison));
-      return gaps.reduce((smallest, gap) => (gap.length < smallest.length ? gap : smallest), gaps[0] ?? []);
-    });
-  const rules = [...new Set(missing)];
+  const rules = [...new Set(missingRights(wanted.rights, offered.rights))];
   if (rules.length === 0) return undefined;
   const more =
     rules.length > maxNamedRules ? ` and ${plural(rules.length - maxNamedRules, 'more rule')}` : '';
-  return `lacks ${rules.slice(0, maxNamedRules).join(' ')}${more}`;
+  const named = rules.slice(0, maxNamedRules).map((rule) => excerpt(rule));
+  return `lacks ${named.join(' ')}${more}`;
 }
 
-const gapText = ({ user, lack }: UserGap, node: string): string => `the ACL user ${user} ${lack} on ${node}`;
+const gapText = ({ user, lack }: UserGap, node: string): string =>
+  `the ACL user ${excerpt(user)} ${lack} on ${node}`;
 
 /** Describes the first five gaps and counts the rest, so that a message stays short. */
 export function gapTexts(gaps: readonly UserGap[], node: string): string[] {
@@ -82,4 +81,13 @@ export function gapTexts(gaps: readonly UserGap[], node: string): string[] {
   return gaps.length > 5
     ? [...texts, `${plural(gaps.length - 5, 'more user differs', 'more users differ')} on ${node}`]
     : texts;
+}
+
+/** Names the commands that align these users. Their rights may come from a role, which ACL SETUSER does not change. */
+export function aclCommandsFor(
+  servers: readonly (UsersOfServer | undefined)[],
+  names: readonly string[],
+): string {
+  const hasRoles = servers.some((server) => names.some((name) => server?.users?.[name]?.hasRoles));
+  return hasRoles ? 'ACL SETROLE and ACL SETUSER' : 'ACL SETUSER';
 }

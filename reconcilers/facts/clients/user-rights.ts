@@ -1,22 +1,41 @@
-import type { Categories, Rights } from './client-view.ts';
+import type { Rights } from './client-view.ts';
+import { type CommandComparison, commandComparer, isGrant, type MissingCommands } from './command-rights.ts';
 
-/**
- * How to compare command rules: expanded by both servers' ACL CAT, as text, or not at all (`unknown` reports no gap).
- */
-export type CommandComparison = readonly [Categories, Categories] | 'byText' | 'unknown';
+/** Takes the permissions of two users, and returns the rules of `wanted` that `offered` does not grant. */
+export type MissingRights = (wanted: readonly Rights[], offered: readonly Rights[]) => string[];
+
+/** Prepares the comparison once for all users of two servers. The members of a role share one result. */
+export function rightsComparer(comparison: CommandComparison): MissingRights {
+  const missingCommands = commandComparer(comparison);
+  const texts = new Map<Rights, string>();
+  const textOf = (rights: Rights): string => texts.getOrInsertComputed(rights, () => JSON.stringify(rights));
+  const gaps = new Map<Rights, Map<Rights, string[]>>();
+  const gapOf = (wanted: Rights, offered: Rights): string[] =>
+    gaps
+      .getOrInsert(wanted, new Map())
+      .getOrInsertComputed(offered, () => missingRules(wanted, offered, missingCommands));
+  return (wanted, offered) => {
+    const offeredTexts = new Set(offered.map(textOf));
+    return wanted
+      .filter((rights) => rights.commands.some(isGrant) && !offeredTexts.has(textOf(rights)))
+      .flatMap((rights) => shortest(offered.map((other) => gapOf(rights, other))));
+  };
+}
+
+const shortest = (lists: readonly string[][]): string[] =>
+  lists.reduce((best, list) => (list.length < best.length ? list : best), lists[0] ?? []);
 
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
 
-/** Compares two sets of Redis ACL permissions, and returns the rules of `wanted` that `offered` does not grant. */
-export function missingRights(wanted: Rights, offered: Rights, comparison: CommandComparison): string[] {
+function missingRules(wanted: Rights, offered: Rights, missingCommands: MissingCommands): string[] {
   const { databases: allowed } = offered;
   // Ignore the channels of a user without Pub/Sub commands, because Redis 6.2 gives every user all channels.
   const channels = wanted.commands.some((rule) => usesChannels.test(rule)) ? wanted.channels : [];
+  const coversChannel = coveredBy(offered.channels, 'channel');
   return [
-    ...missingCommands(wanted.commands, offered.commands, comparison),
-    ...wanted.keys.filter((rule) => !grantsKeys(offered.keys, rule)),
-    // PSUBSCRIBE needs an exact match of its pattern, so a wider pattern is not enough.
-    ...channels.filter((rule) => !offered.channels.some((one) => covers(one, rule, 'channel'))),
+    ...missingCommands(wanted.commands, offered.commands),
+    ...missingKeys(wanted.keys, offered.keys),
+    ...channels.filter((rule) => !coversChannel(rule)),
     ...(allowed === undefined ? [] : missingDatabases(wanted.databases, allowed)),
   ];
 }
@@ -24,19 +43,37 @@ export function missingRights(wanted: Rights, offered: Rights, comparison: Comma
 const missingDatabases = (wanted: Rights['databases'], allowed: readonly string[]): string[] =>
   wanted?.filter((one) => !allowed.includes(one)).map((one) => `db=${one}`) ?? ['alldbs'];
 
-function grantsKeys(offered: readonly string[], rule: string): boolean {
-  const modesOf = (one: string): string => (one.startsWith('%') ? one.slice(1, one.indexOf('~')) : 'RW');
-  const patternOf = (one: string): string => one.slice(one.indexOf('~'));
-  return [...modesOf(rule)].every((mode) =>
-    offered.some((one) => modesOf(one).includes(mode) && covers(patternOf(one), patternOf(rule), 'key')),
+const modesOf = (rule: string): string => (rule.startsWith('%') ? rule.slice(1, rule.indexOf('~')) : 'RW');
+const patternOf = (rule: string): string => rule.slice(rule.indexOf('~'));
+
+function missingKeys(wanted: readonly string[], offered: readonly string[]): string[] {
+  const modes = ['R', 'W'].map((mode) => {
+    const patterns = offered.filter((rule) => modesOf(rule).includes(mode)).map(patternOf);
+    return { mode, isCovered: coveredBy(patterns, 'key') };
+  });
+  return wanted.filter((rule) =>
+    modes.some(({ mode, isCovered }) => modesOf(rule).includes(mode) && !isCovered(patternOf(rule))),
   );
+}
+
+/** Returns a test of whether one of the globs covers another. They are indexed by prefix, as there may be thousands. */
+function coveredBy(globs: readonly string[], kind: 'key' | 'channel'): (narrow: string) => boolean {
+  const exact = new Set(globs);
+  const byPrefix = Map.groupBy(globs, (glob) => glob.split('*', 1).join());
+  const lengths = [...new Set(byPrefix.keys().map(({ length }) => length))];
+  return (narrow) =>
+    exact.has(narrow) ||
+    lengths.some((length) =>
+      byPrefix.get(narrow.slice(0, length))?.some((wide) => covers(wide, narrow, kind)),
+    );
 }
 
 /**
  * True if the glob `wide` matches everything that `narrow` does. Both begin with `~` or `&`. Returns false if in doubt.
  */
 function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean {
-  if (wide === narrow || wide.slice(1) === '*') return true;
+  if (wide.slice(1) === '*') return true;
+  // PSUBSCRIBE needs an exact match of its pattern, so a wider pattern is not enough.
   if (kind === 'channel' && /[*?[]/.test(narrow)) return false;
   const [first = '', ...parts] = wide.split('*');
   const last = parts.pop();
@@ -49,79 +86,4 @@ function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean 
     at += part.length;
   }
   return narrow.slice(at).endsWith(last);
-}
-
-/**
- * Returns what `wanted` allows and `offered` does not: the differing rules if compared by text, or else each command.
- */
-function missingCommands(
-  wanted: readonly string[],
-  offered: readonly string[],
-  comparison: CommandComparison,
-): string[] {
-  if (comparison === 'unknown' || grantsByText(wanted, offered)) return [];
-  if (comparison === 'byText') {
-    const grants = wanted.filter((rule) => isGrant(rule) && !offered.includes(rule));
-    const denials = offered.filter((rule) => !isGrant(rule) && rule !== '-@all' && !wanted.includes(rule));
-    const named = new Set([...grants, ...denials.map((rule) => `+${rule.slice(1)}`)]);
-    return named.size > 0 ? [...named] : wanted.filter(isGrant);
-  }
-  const [before, after] = [commandsOf(comparison[0]), commandsOf(comparison[1])];
-  const named = [...wanted, ...offered].map((rule) => rule.slice(1)).filter((name) => !name.startsWith('@'));
-  const all = [...new Set([...before.keys(), ...after.keys(), ...named])];
-  const containers = new Set([...before.keys(), ...after.keys()].map(parentOf));
-  // Ignore a command that one server lacks, or that a release has moved to another category: the ACL is not at fault.
-  const isLost = (name: string): boolean =>
-    [before, after].every((commands) => mayRun(wanted, name, commands) === true) &&
-    mayRun(offered, name, after) === false;
-  return all
-    .filter((name) => !containers.has(name) && isLost(name))
-    .map((name) => `+${name}`)
-    .sort();
-}
-
-const isGrant = (rule: string): boolean => rule.startsWith('+');
-
-/** `config` for `config|get`; undefined for a command of its own. */
-const parentOf = (name: string): string | undefined => (name.includes('|') ? name.split('|')[0] : undefined);
-
-/**
- * True if the text alone shows that `offered` allows no less: it allows everything, or only adds grants or
- * drops denials.
- */
-function grantsByText(wanted: readonly string[], offered: readonly string[]): boolean {
-  if (offered.slice(Math.max(0, offered.lastIndexOf('+@all'))).every(isGrant) && offered.includes('+@all'))
-    return true;
-  let at = 0;
-  for (const rule of offered) {
-    const found = wanted.indexOf(rule, at);
-    if (found >= 0 && !wanted.slice(at, found).some(isGrant)) at = found + 1;
-    else if (!isGrant(rule)) return false;
-  }
-  return !wanted.slice(at).some(isGrant);
-}
-
-type Commands = ReadonlyMap<string, readonly string[]>;
-
-function commandsOf(categories: Categories): Commands {
-  const commands = new Map<string, string[]>();
-  for (const [category, names] of Object.entries(categories))
-    for (const name of names) commands.set(name, [...(commands.get(name) ?? ['@all']), `@${category}`]);
-  return commands;
-}
-
-/**
- * True if `rules` allow the command, undefined if it is unknown. Redis 6.2 lists no subcommands: use the
- * parent's entry.
- */
-function mayRun(rules: readonly string[], name: string, commands: Commands): boolean | undefined {
-  const parent = parentOf(name);
-  const inherits =
-    parent !== undefined &&
-    !commands.has(name) &&
-    ![...commands.keys()].some((one) => parentOf(one) === parent);
-  const categories = commands.get(inherits ? parent : name);
-  if (categories === undefined) return undefined;
-  const names = [name, parent, ...categories];
-  return isGrant(rules.findLast((rule) => names.includes(rule.slice(1))) ?? '-');
 }

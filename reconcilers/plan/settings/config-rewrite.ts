@@ -1,10 +1,13 @@
 /**
- * Decides whether CONFIG REWRITE is safe. Since Redis 7 it copies every ACL user and module into redis.conf,
+ * Decides whether CONFIG REWRITE is safe. Since Redis 7 it copies every ACL user, role and module into redis.conf,
  * and Redis does not start if an included file or its command line declares one again.
  */
 
+import { firstFew } from '../../facts/outside-text.ts';
+
 export const declarationKinds = [
   'user',
+  'role',
   'loadmodule',
   'aclfile',
   'include',
@@ -31,6 +34,8 @@ export interface LoadedConfig {
   readonly rejectsDuplicates: boolean;
   /** Users that the operator defined, unless an ACL file holds them. */
   readonly users: readonly string[];
+  /** The ACL roles of Valkey 9.2 and later, likewise. */
+  readonly roles?: readonly string[];
   /** The loaded modules, except built-in ones. */
   readonly modules: readonly string[];
   /** This process has already rewritten its file. */
@@ -50,7 +55,8 @@ export interface StartupConfig {
 export const placeName = ({ place }: Declaration): string =>
   place === commandLine ? "Redis's command line" : place;
 
-export const mustBeUnique = ({ kind }: Declaration): boolean => kind === 'user' || kind === 'loadmodule';
+export const mustBeUnique = ({ kind }: Declaration): boolean =>
+  kind === 'user' || kind === 'role' || kind === 'loadmodule';
 
 /** The command line cannot be read through Redis, and a Compose file does not show what an image adds to it. */
 export const modulesInFileOnly =
@@ -62,7 +68,7 @@ export function rewriteHazard(config: StartupConfig): string | undefined {
   if (file === undefined || !rejectsDuplicates) return undefined;
   const outside = config.declared?.find((one) => mustBeUnique(one) && one.place !== file);
   if (outside === undefined) return isVouchedFor ? undefined : unverifiedHazard(config);
-  return `'${outside.kind} ${outside.name}' is declared in ${placeName(outside)}. CONFIG REWRITE repeats it in ${file}, and Redis does not start with both. Keep every user and loadmodule line in ${file} only, not in an included file or on the command line.`;
+  return `'${outside.kind} ${outside.name}' is declared in ${placeName(outside)}. CONFIG REWRITE repeats it in ${file}, and Redis does not start with both. Keep every ${outside.kind === 'role' ? 'role' : 'user and loadmodule'} line in ${file} only, not in an included file or on the command line.`;
 }
 
 /** Returns a warning if Redis has users or modules that may be declared in a place that could not be read. */
@@ -73,9 +79,16 @@ function unverifiedHazard({ loaded, declared }: StartupConfig): string | undefin
   if (declared === undefined && loaded.wasRewritten) return undefined;
   const inFile = (kind: Declaration['kind']): string[] =>
     (declared ?? []).filter((one) => one.kind === kind).map(({ name }) => name);
-  const users = loaded.wasRewritten ? [] : loaded.users.filter((name) => !inFile('user').includes(name));
+  const notInFile = (kind: 'user' | 'role', names: readonly string[] = []): string[] =>
+    loaded.wasRewritten
+      ? []
+      : [...new Set(names).difference(new Set(inFile(kind)))].map((name) => `${kind} ${name}`);
   const modules = loaded.modules.length > inFile('loadmodule').length ? loaded.modules : [];
-  const suspects = [...users.map((name) => `user ${name}`), ...modules.map((name) => `module ${name}`)];
+  const suspects = [
+    ...notInFile('user', loaded.users),
+    ...notInFile('role', loaded.roles),
+    ...modules.map((name) => `module ${name}`),
+  ];
   if (suspects.length === 0) return undefined;
   const [why, remedy] =
     unread === undefined
@@ -89,5 +102,5 @@ function unverifiedHazard({ loaded, declared }: StartupConfig): string | undefin
     modules.length === 0
       ? ', or check that neither declares one and set spec.redis.configRewrite: Always.'
       : `, or see docs/reference/config-rewrite.md#modules. ${modulesInFileOnly}`;
-  return `Redis has ${suspects.join(', ')}, and the controller ${why}. If an included file or the command line declares a user or module, Redis does not start after CONFIG REWRITE. ${remedy}${otherwise}`;
+  return `Redis has ${firstFew(suspects)}, and the controller ${why}. If an included file or the command line declares a user or module, Redis does not start after CONFIG REWRITE. ${remedy}${otherwise}`;
 }

@@ -24,6 +24,9 @@ const reportMs = 24 * 3_600_000;
  */
 const isTracked = (name: string): boolean => !implicitSettings.includes(name) && !/(-pass|auth)$/.test(name);
 
+/** Redis accepts values of any length, but status must stay small. A longer one is not recorded. */
+const maxValueLength = 1_024;
+
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
   group.nodes.flatMap((node) => [...specEntries(group, node), ...leftOver(group, node)]);
 
@@ -39,7 +42,8 @@ function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
     // If the node's value is unknown, record only a pending edit (costly-settings.ts), to apply when it is back.
     if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };
     if (!isTracked(name)) return [];
-    return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }), ...edited };
+    const isKept = canonical(shown) !== canonical(wanted) && shown.length <= maxValueLength;
+    return { node, name, ...(isKept && { previous: shown }), ...edited };
   });
 }
 
@@ -51,7 +55,7 @@ function leftOver({ spec, status, now, wall }: GroupFacts, { name: node, data }:
     if (report !== undefined)
       return now < instantOf(wall, report.until) && (value ?? report.value) === report.value ? setting : [];
     if (data === undefined) return setting;
-    if (value === undefined || value === setting.previous) return [];
+    if (value === undefined || value === setting.previous || value.length > maxValueLength) return [];
     return { ...setting, leftOver: { value, until: stampSecond(wall, now + reportMs) } };
   });
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { selfContainedRules } from '../../../controller/adapters/redis/acl-list.ts';
 import { usersIn } from '../../../controller/adapters/redis/probe/user-list.ts';
 import { type UsersOfServer, userGaps } from '../../../reconcilers/facts/clients/locked-out.ts';
 
@@ -61,4 +62,45 @@ test('between releases, command rules compare by their categories or not at all'
 test('a server that does not list its users shows no difference', () => {
   assert.deepEqual(userGaps(server('on +@all'), {}), []);
   assert.equal(lack({ users: usersIn(['user constructor on']) }, { users: {} }), 'is missing');
+});
+
+const withRoles = (rules: string, ...roles: string[]): UsersOfServer => ({
+  users: usersIn([...roles.map((role) => `role ${role}`), `user app on #1 ${rules}`]),
+});
+
+test("a role's permissions count for its members, and a role is no user", () => {
+  const from = withRoles('-@all role=shop,app', 'app ~log -@all +get', 'shop ~cart:* ~order:* -@all +set');
+  assert.deepEqual(Object.keys(from.users ?? {}), ['app']);
+  assert.deepEqual(from.users?.app?.flags, []);
+  const smaller = withRoles('-@all role=shop,app', 'app ~log -@all +get', 'shop ~cart:* -@all +set');
+  assert.equal(lack(from, smaller), 'lacks ~order:*');
+  assert.equal(lack(smaller, from), undefined);
+  assert.equal(lack(from, withRoles('~* -@all +get +set')), undefined);
+  assert.equal(lack(from, withRoles('-@all role=x', 'x ~log -@all +get (~* -@all +set)')), undefined);
+  assert.match(lack(from, withRoles('-@all', 'shop ~* +@all')) ?? '', /^lacks /);
+});
+
+test('a user that is saved for the next start needs no role there', () => {
+  const lines = [
+    'role app ~a -@all +info (~b -@all +get)',
+    'role other +@all',
+    'user app on #1 -@all role=app',
+  ];
+  assert.equal(selfContainedRules(lines, 'app')?.join(' '), 'on #1 -@all (~a -@all +info) (~b -@all +get)');
+});
+
+test("the servers' command categories are expanded once, however many users differ", () => {
+  let reads = 0;
+  const categories = {
+    get read() {
+      reads += 1;
+      return ['get', 'mget'];
+    },
+  };
+  const tenants = (rules: string): UsersOfServer => ({
+    users: usersIn(Array.from({ length: 200 }, (_, at) => `user t${at} on -@all ${rules} +select|${at}`)),
+    categories,
+  });
+  assert.equal(userGaps(tenants('+@read'), tenants('+get')).length, 200);
+  assert.equal(reads, 2);
 });

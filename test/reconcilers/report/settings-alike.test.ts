@@ -31,8 +31,7 @@ test('each difference between the nodes is named with the step that helps, and R
     'maxmemory is 50 on b and 100 on a. If each machine has the memory, set spec.redis.config.maxmemory to 100.\n',
     'set spec.redis.config.save to "3600 1 300 100".',
     'databases is 4 on b and 16 on a. Set it to 16 in the redis.conf of b',
-    'The ACL user bot has other rules or passwords on b',
-    'The ACL user web is missing on b',
+    '2 ACL users differ between a and b. Rules or passwords differ for bot. b lacks web.',
     'make it in redis.conf or the aclfile too',
   ])
     assert.ok(message.includes(text), `${text}\n${message}`);

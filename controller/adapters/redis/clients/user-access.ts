@@ -47,7 +47,7 @@ export class UserAccess implements UserAccessPort {
     const cache = this.#cache;
     // Use the cached list only if it shows connected users, which blocks the switchover. Allowing one needs a new list.
     const cachedUsers = cache !== undefined && cache.rest.left > 0 ? cache.connected : [];
-    if (cachedUsers.length > 0 && cachedUsers.every((user) => users.includes(user))) return cachedUsers;
+    if (cachedUsers.length > 0 && new Set(cachedUsers).isSubsetOf(new Set(users))) return cachedUsers;
     const commands: Command[] = [
       ['client', 'INFO'],
       ['client', 'LIST'],

@@ -1,4 +1,5 @@
 import { guardUserPrefix as prefix } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import { entriesIn } from '../acl-list.ts';
 import type { Command } from '../answers.ts';
 
 /**
@@ -36,8 +37,7 @@ const isPassword = (rule: string): boolean => rule === 'nopass' || rule.startsWi
  */
 export function parseUsers(lines: readonly string[]): ReadonlyMap<string, ListedUser> {
   return new Map(
-    lines.map((line): [string, ListedUser] => {
-      const [, name = '', ...rules] = line.split(' ');
+    entriesIn(lines, 'user').map(({ name, rules }): [string, ListedUser] => {
       const others = rules.filter((rule) => !isPassword(rule) && !neutralRules.has(rule));
       const hasGuardRules =
         others.length === permissions.length && permissions.every((rule) => others.includes(rule));

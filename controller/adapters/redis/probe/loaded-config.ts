@@ -1,5 +1,6 @@
 import type { LoadedConfig } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Reply } from '../../../ports/redis-node.ts';
+import { entriesIn } from '../acl-list.ts';
 import { type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import type { RedisNode } from '../redis-node.ts';
@@ -22,7 +23,9 @@ const queries: readonly Command[] = [
   ['config', 'GET', 'requirepass'],
 ];
 
-/** Reads the users and modules that CONFIG REWRITE would write. Redis 7 fails to start if one is declared twice. */
+/**
+ * Reads the users, roles and modules that CONFIG REWRITE would write. Redis 7 fails to start if one is declared twice.
+ */
 export async function loadedConfig(
   redis: Pick<RedisNode, 'query'>,
   // `isVouchedFor`: the operator has declared rewrites safe, with `spec.redis.configRewrite: Always`.
@@ -42,6 +45,7 @@ export async function loadedConfig(
     file: configFileOf(parseInfo(info)),
     rejectsDuplicates: !/^redis_version:6\./m.test(info),
     users: list(aclFile)[1] ? [] : users,
+    roles: list(aclFile)[1] ? [] : entriesIn(list(acl), 'role').map(({ name }) => name),
     modules: loadedModules(info),
     wasRewritten: Number(calls) > Number(failed),
     isVouchedFor,
@@ -53,7 +57,7 @@ export async function loadedConfig(
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
   const impliedPassword = hasRequirepass ? / #\w+/g : ' nopass';
   return acl
-    .filter((line) => !defaultRules.test(line.replace(impliedPassword, '')))
+    .filter((line) => line.startsWith('user ') && !defaultRules.test(line.replace(impliedPassword, '')))
     .map((line) => line.split(' ')[1] ?? '')
     .filter((name) => !name.startsWith('understudy-replica-'));
 }

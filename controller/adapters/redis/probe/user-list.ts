@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { AclUser, AclUsers, Rights } from '../../../../reconcilers/facts/clients/client-view.ts';
+import { entriesIn, isRoleRule, rolesOf, selectorsOf } from '../acl-list.ts';
 import { type Answer, type Command, list } from '../answers.ts';
 import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
 
@@ -42,39 +43,31 @@ export class UserList {
   }
 }
 
-/** Reads lines such as `user NAME on #HASH ~* &* +@all (%R~log:* -@all +get)`. */
+/** Reads the users in the lines of ACL LIST. The permissions of a role count as selectors of its members. */
 export function usersIn(lines: readonly string[]): AclUsers {
-  const users = lines.map((line) => line.split(' ').slice(1));
-  return Object.fromEntries(
-    users.filter(([name]) => !isGuardUser(name)).map(([name = '', ...rules]) => [name, userOf(rules)]),
+  const roles = new Map(
+    entriesIn(lines, 'role').map(({ name, rules }) => [name, selectorsOf(rules).map(rightsOf)]),
   );
+  const users = entriesIn(lines, 'user').filter(({ name }) => !isGuardUser(name));
+  return Object.fromEntries(users.map(({ name, rules }) => [name, userOf(rules, roles)]));
 }
-
-const isPattern = (rule: string): boolean => /^[~%&]/.test(rule);
 
 /** Rules that `Rights` or the user's other fields express, or that every user has by default. */
 const isKnownRule = (rule: string): boolean =>
-  /^([~%&#+-]|db=|(on|off|nopass|resetchannels|resetdbs)$)/.test(rule) || impliedRules.includes(rule);
+  /^([~%&#+-]|db=|(on|off|nopass|resetchannels|resetdbs)$)/.test(rule) ||
+  isRoleRule(rule) ||
+  impliedRules.includes(rule);
 
-function userOf(rules: readonly string[]): AclUser {
-  const rootRules: string[] = [];
-  const selectors: string[][] = [];
-  let selector: string[] | undefined;
-  for (const word of rules) {
-    const opens = selector === undefined && word.startsWith('(');
-    if (opens) selectors.push([]);
-    selector = opens ? selectors.at(-1) : selector;
-    const rule = opens ? word.slice(1) : word;
-    // A pattern may end with a parenthesis, but a selector's rules end with its commands.
-    const closes = selector !== undefined && rule.endsWith(')') && !isPattern(rule);
-    (selector ?? rootRules).push(closes ? rule.slice(0, -1) : rule);
-    if (closes) selector = undefined;
-  }
+function userOf(rules: readonly string[], roles: ReadonlyMap<string, readonly Rights[]>): AclUser {
+  const selectors = selectorsOf(rules);
+  const [rootRules] = selectors;
+  const inherited = rolesOf(rootRules).flatMap((role) => roles.get(role) ?? []);
   const digests = rootRules.filter((rule) => rule.startsWith('#')).map(digestOf);
   return {
     isEnabled: rootRules.includes('on'),
     passwords: rootRules.includes('nopass') ? 'any' : digests.sort(),
-    rights: [rootRules, ...selectors].map(rightsOf),
+    rights: [...selectors.map(rightsOf), ...inherited],
+    ...(inherited.length > 0 && { hasRoles: true }),
     flags: rootRules.filter((rule) => !isKnownRule(rule)).sort(),
   };
 }

@@ -1,6 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { RedisData } from '../../../../reconcilers/facts/observation.ts';
+import { excerpt } from '../../../../reconcilers/facts/outside-text.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
@@ -40,6 +41,9 @@ export type Opened =
   | { readonly kind: 'none'; readonly view: NoAnswer }
   /** The server accepted the connection and closed it before it answered the login. */
   | { readonly kind: 'closed' };
+
+/** An error reply may quote a name or rule of any length, and ends up in status. */
+const maxErrorLength = 1_000;
 
 type Result = PromiseSettledResult<unknown>;
 
@@ -296,7 +300,7 @@ export class Connection implements Wire {
       if (result.status === 'fulfilled') answers.push({ value: result.value });
       // The error object contains the command, which may include a password, so only its text is passed on.
       else if (result.reason.name === 'ReplyError')
-        answers.push({ error: this.#redacted(result.reason.message) });
+        answers.push({ error: excerpt(this.#redacted(result.reason.message), maxErrorLength) });
       // ioredis's decoder gives its error no name, so only the message identifies it.
       else return { kind: result.reason.message.startsWith('Unknown RESP type') ? 'garbled' : 'lost' };
     }
