@@ -14,6 +14,7 @@ const rare = {
     { node: 'b', reason: 'PodLost', machine: 'worker-2', until: '2027-01-01T00:00:00.000Z' },
     { node: 'b', reason: 'PreserveImpossible', offer: { keys: 2, primaryKeys: 1 } },
   ],
+  leftFaults: [{ node: 'b', unit: 'bot.service', time: '2027-01-01T00:00:00.000Z', isShown: true }],
   nameOwners: [{ name: 'mymaster', owner: 'shop/redis' }],
   cleanStop: { node: 'a', replicationId, runId, offset: 14, isComplete: true },
   reminders: {

@@ -1,0 +1,15 @@
+apiVersion: understudy.dev/v1alpha1
+kind: FailoverGroup
+metadata:
+  name: stage
+spec:
+  primary: a # who leads
+  nodes:
+    - name: a
+      fence: { agent: { name: fence_not_installed } }
+      redis: { host: 127.0.0.1, port: 26869 }
+    - name: b
+      redis: { host: 127.0.0.1, port: 23254 }
+  redis:
+    auth: { passwordFrom: { file: /etc/understudy/password } } # kept out of here
+  failover: { stoppedGraceSeconds: 0 }
