@@ -168,8 +168,8 @@ export function revokeForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
 type GuardChange = EffectOf<'admitReplicas' | 'setGuard'>;
 
 /**
- * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its
- * controller stops. Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused
+ * Returns a group to ordinary replication: it was deleted, or it is paused and the controller has lost the right
+ * to admit replicas. Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused
  * group only if they were admitted before. A replica that holds the only copy of some data stays guarded.
  */
 export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): GuardChange[] {

@@ -4,6 +4,7 @@ import type { Effect } from '../action.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
+import { Reason } from '../reasons.ts';
 import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
 import { temporaryChanges } from './settings/apply-imposed.ts';
@@ -18,14 +19,18 @@ export function pausedPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Eff
 }
 
 /** Returns the only node that a controller may open to writes while it is paused, or beside another agent. */
-export function primaryToOpenWhileIdle(
-  group: GroupFacts,
-  { current, change }: PrimaryVerdict,
-): string | undefined {
+export function primaryToOpenWhileIdle(group: GroupFacts, verdict: PrimaryVerdict): string | undefined {
+  const { current, change, analysis } = verdict;
   const node = soleAssignedPrimary(group) ?? current;
   // Once the group is resumed, the promotion of another node would lose this one's new writes.
-  return change?.how === 'promote' && change.to !== node ? undefined : node;
+  if (change?.how === 'promote' && change.to !== node) return undefined;
+  // Its new writes would leave two data sets, of which one has to go.
+  const mayLackData = node === current && analysis !== undefined && restartDoubts.includes(analysis.reason);
+  return mayLackData ? undefined : node;
 }
+
+/** The primary has restarted, and has less data than a standby or has yet to be compared with one. */
+const restartDoubts: readonly Reason[] = [Reason.PrimaryRestartedStale, Reason.PrimaryUnverified];
 
 /** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
 function soleAssignedPrimary({ nodes, status }: GroupFacts): string | undefined {

@@ -51,10 +51,7 @@ test('after any history of faults, a release leaves every node with the settings
       const nodes = group.nodes();
       const seen = await Promise.all([...nodes.values()].map(({ redis }) => redis.observe()));
       const primaries = seen.filter((view) => view.state === 'answers' && view.role === 'primary');
-      assert.deepEqual(
-        await releaseNodes({ group: { spec }, nodes, status }, 'deleted', simClock(world)),
-        [],
-      );
+      assert.deepEqual(await releaseNodes({ group: { spec }, nodes, status }, simClock(world)), []);
 
       for (const [at, { server, before }] of servers.entries()) {
         const view = seen[at];

@@ -160,9 +160,8 @@ export class Controller {
   }
 
   /**
-   * Finishes the running passes, records pending promotions, and closes every connection. An exit turns off
-   * the resync guard of paused groups. `termEnded`: this process has only lost the leadership, and the next
-   * leader keeps the guard.
+   * Finishes the running passes, records pending promotions, and closes every connection. `termEnded`: this
+   * process has only lost the leadership, so it may change neither status nor the nodes.
    */
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();

@@ -64,33 +64,25 @@ export async function restoreSettings(
 }
 
 /**
- * True if the host has the start hook or is unreachable. Call it after lifting the write fence, which must not wait.
+ * Undoes the temporary settings of a paused group, whose controller exits. The resync guard stays on, because a
+ * primary may restart empty while no controller runs.
  */
-async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
-  if (host === undefined) return false;
-  const view = await host.observe();
-  return view.state !== 'answers' || view.hasStartHook === true || view.assignment !== undefined;
+export async function restoreTemporarySettings(released: ReleasedGroup, clock: Clock): Promise<void> {
+  if (released.status.currentPrimary === undefined) return;
+  await restoreSettings(await probeForRelease(released, clock.now()), released.nodes, 'managed');
 }
 
 /**
- * Returns a group to ordinary replication: restores its settings and turns the resync guard off. Resolves
- * with warnings. For a paused group, only temporary settings are restored, and the guard stays if a node may
- * have the start hook, which admits replicas by itself. For an unreachable Redis, `understudy-node release`
- * lifts the write fence and the guard.
+ * Returns a deleted group to ordinary replication: restores its settings and turns the resync guard off. Resolves
+ * with warnings. For an unreachable Redis, `understudy-node release` lifts the write fence and the guard.
  */
-export async function releaseNodes(
-  released: ReleasedGroup,
-  why: 'paused' | 'deleted',
-  clock: Clock,
-): Promise<string[]> {
+export async function releaseNodes(released: ReleasedGroup, clock: Clock): Promise<string[]> {
   const { nodes, status } = released;
   if (status.currentPrimary === undefined) return [];
   const group = await probeForRelease(released, clock.now());
-  const warnings = await restoreSettings(group, nodes, why === 'paused' ? 'managed' : 'released');
-  if (why === 'paused' && (await Promise.all([...nodes.values()].map(mayHaveStartHook))).includes(true))
-    return warnings;
+  const warnings = await restoreSettings(group, nodes, 'released');
   const { epoch = 0 } = status;
-  for (const action of releaseGuard(group, why)) {
+  for (const action of releaseGuard(group, 'deleted')) {
     const node = nodes.get(action.node);
     if (node === undefined) continue;
     await (action.kind === 'setGuard'

@@ -5,7 +5,7 @@ import { closeNode } from '../../ports/group-nodes.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import type { ConnectedGroup, ConnectedGroups, ConnectOptions } from './connected-groups.ts';
 import type { GroupOwners } from './ownership.ts';
-import { releaseNodes } from './release-nodes.ts';
+import { releaseNodes, restoreTemporarySettings } from './release-nodes.ts';
 import { hasSameRedis, removeAllWatchdogs, removeWatchdog } from './retire.ts';
 
 /** How long an unreachable node may delay the deletion of its group (ms). */
@@ -18,7 +18,7 @@ interface Options extends Pick<ConnectOptions, 'store' | 'clock'> {
   readonly emit: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
 }
 
-/** Undoes the controller's changes on the nodes of deleted groups, and of paused groups whose controller exits. */
+/** Undoes the controller's changes on the nodes of deleted groups, and prepares the others for its exit. */
 export class Retirement {
   readonly #options: Options;
   readonly #groups: ConnectedGroups;
@@ -73,8 +73,8 @@ export class Retirement {
   }
 
   /**
-   * Records each primary's last offset, so the next controller knows what a Redis restart lost. Paused groups without
-   * the start hook return to ordinary replication, since no controller may follow to admit their replicas.
+   * Records each primary's last offset, so the next controller knows what a Redis restart lost. Paused groups get
+   * their temporary settings back, since the next controller may be long in coming.
    */
   async beforeExit(timers: Timers): Promise<void> {
     const { store, clock } = this.#options;
@@ -85,7 +85,7 @@ export class Retirement {
       const finalStatus = statusAtExit(status, connected.memory);
       return [
         ...(finalStatus === undefined ? [] : [store.writeStatus(key, finalStatus, version)]),
-        ...(group.spec.paused ? [releaseNodes({ ...connected, status }, 'paused', clock)] : []),
+        ...(group.spec.paused ? [restoreTemporarySettings({ ...connected, status }, clock)] : []),
       ];
     });
     if (releases.length === 0) return;
@@ -97,7 +97,7 @@ export class Retirement {
 
   async #release(key: string, connected: ConnectedGroup): Promise<void> {
     const { clock, emit } = this.#options;
-    for (const message of await releaseNodes({ ...connected, memory: emptyMemory }, 'deleted', clock))
+    for (const message of await releaseNodes({ ...connected, memory: emptyMemory }, clock))
       emit({ kind: 'settingsLeft', key, message });
   }
 

@@ -101,8 +101,7 @@ export const excuses = {
   // overlap from such a promotion is at most 15 s.
   'stale-command': { row: 'A command arrives late', checkers: ['simulator'] },
 
-  // An unguarded replica resyncs and drops the only copy of writes. Not if the guard of a paused group was turned
-  // off before any controller exited.
+  // An unguarded replica resyncs and drops the only copy of writes. Not if the guard of a paused group was turned off.
   'unguarded-resync': { row: 'The resync guard is off', checkers: ['simulator'] },
   // As restarted-primary, with the start hook but without the resync guard.
   'unguarded-start': { row: 'The resync guard is off', checkers: ['simulator'] },

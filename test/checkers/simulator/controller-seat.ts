@@ -145,7 +145,6 @@ export class ControllerSeat {
     const controller = this.#controller;
     this.#controller = undefined;
     if (controller !== undefined) this.isStopping = true;
-    if (why === 'exit') this.#options.network.stage.hasControllerExited = true;
     // On a node, a term may end between two events. This empty one lets it finish before time moves on.
     if (this.node !== undefined) this.#options.network.time.after(0, () => undefined);
     await controller?.stop(why);

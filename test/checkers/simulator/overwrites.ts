@@ -110,9 +110,8 @@ export class Overwrites {
     const writtenAt = stage.log.writtenAt(before);
     const isInForce = operator.isAccepted(source, store.status) && operator.hasGivenUp(server.name);
     if (isInForce || operator.hasGivenUp(server.name, writtenAt)) return 'accepted-data-loss';
-    // Only a controller that exits may turn off the guard of a paused group, and only without the start hook.
-    const mayRelease = stage.hasControllerExited && server.hook === undefined;
-    const isReleasedEarly = store.spec.paused && server.wasReleased === true && !mayRelease;
+    // Only a teardown may turn off the guard of a paused group.
+    const isReleasedEarly = store.spec.paused && server.wasReleased === true;
     if (server.wasGuarded !== true && !isReleasedEarly) return 'unguarded-resync';
     const { segment } = before;
     const written = segment.id.startsWith(`${server.name}-aof`) ? segment.parent : segment;

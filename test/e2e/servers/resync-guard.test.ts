@@ -134,11 +134,12 @@ describe('the resync guard', { concurrency: 3 }, () => {
     assert.equal(await group.b.keys(), 201);
   });
 
-  test('a paused group replicates without a controller once that has stopped', async (t) => {
+  test('stopping the controller of a paused group leaves the guard on', async (t) => {
     const group = await guardedGroup(t);
     await group.command('pause');
     await group.killController('SIGTERM');
-    await assertOrdinaryReplication(group);
+    await restartEmpty(group.a);
+    await assertRefused(group, group.b);
   });
 
   test('a standby that is away when the controller of a paused group stops replicates again', async (t) => {
@@ -146,10 +147,9 @@ describe('the resync guard', { concurrency: 3 }, () => {
     await group.b.kill();
     await group.command('pause');
     await group.killController('SIGTERM');
-    await group.a.restart();
     await group.b.start();
-    await group.a.fill(3);
-    assert.equal(await group.b.keys(), 3);
+    await group.a.fill(201);
+    assert.equal(await group.b.keys(), 201);
   });
 
   test('a paused primary that restarts empty wipes no replica, and the printed command brings the data back', async (t) => {
@@ -185,7 +185,6 @@ describe('the resync guard', { concurrency: 3 }, () => {
     await group.b.kill('SIGSTOP');
     await group.killController('SIGTERM');
     assert.equal((await group.controllers[0]?.ended)?.code, 0);
-    assert.doesNotMatch(await configOf(group.a), /^(master|primary)user "?understudy-replica-/m);
   });
 
   test('a replica of a paused group can be pointed at a server outside the group', async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { releaseNodes } from '../../../controller/loop/pass/release-nodes.ts';
+import { restoreTemporarySettings } from '../../../controller/loop/pass/release-nodes.ts';
 import { guardWhilePaused } from '../../../reconcilers/plan/paused-guard.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
@@ -75,11 +75,11 @@ test('a controller that starts in a pause guards the replica even while the prim
   assert.equal(b.guard?.isOn, true);
 });
 
-const exit = (group: SimGroup): Promise<string[]> =>
-  releaseNodes({ group, nodes: group.nodes(), status: group.status }, 'paused', simClock(group.world));
+const exit = (group: SimGroup): Promise<void> =>
+  restoreTemporarySettings({ group, nodes: group.nodes(), status: group.status }, simClock(group.world));
 
-for (const hooked of [['a', 'b'], ['a'], ['b']])
-  test(`with the start hook on ${hooked.join(' and ')}, the replica survives a crash after the controller's exit`, async () => {
+for (const hooked of [['a', 'b'], ['a'], ['b'], []])
+  test(`with the start hook on ${hooked.join(' and ') || 'no node'}, the replica survives a crash after the controller's exit`, async () => {
     const { group, world, a, b } = await paused();
     for (const name of hooked) world.get(name).hook = { journal: [] };
     const log = world.writesIn(b.data);
@@ -90,16 +90,6 @@ for (const hooked of [['a', 'b'], ['a'], ['b']])
     for (let second = 0; second < 20; second += 1) world.advance(1_000);
     assert.deepEqual(world.writesIn(b.data), log);
   });
-
-test("without the start hook, the controller's exit turns the guard off unless a host is unreachable", async () => {
-  const { group, world, a, b } = await paused();
-  world.cut('@host', 'a', true);
-  await exit(group);
-  assert.deepEqual([a.guard?.isOn, b.guard?.isOn], [true, true]);
-  world.cut('@host', 'a', false);
-  await exit(group);
-  assert.deepEqual([a.guard?.isOn, b.guard?.isOn], [false, false]);
-});
 
 test('a group that is paused from the start gets no guard', async () => {
   const group = new SimGroup(['a', 'b']);

@@ -76,8 +76,6 @@ export class Stage {
   readonly outside = new Set<string>();
   /** The replication IDs that began with an operator's REPLICAOF NO ONE, until a probe sees that primary. */
   readonly unseenPromotions = new Set<string>();
-  /** Some controller has exited cleanly, which turns off the resync guard of a paused group. */
-  hasControllerExited = false;
   readonly options: StageOptions;
   readonly log = new WriteLog();
   watcher: Partial<StageWatcher> = {};

@@ -8,7 +8,7 @@ import { requestedOutcome, warnOfSyncAndEdit } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 
 const stoppedControllerNote =
-  'You may stop the controller. If the primary then crashes, its replicas may have to wait for the controller before they resync. Only a group without the start hook, which setup installs, loses the resync guard while the controller is stopped.';
+  'You may stop the controller. If the primary then restarts, its replicas may have to wait for a controller before they resync.';
 
 /** Sets spec.paused and waits until the controller has read it. */
 export function pauseCommand(

@@ -17,7 +17,7 @@ async function adopted(own: Readonly<Record<string, string>> = {}, names = ['a',
 }
 
 const deleted = (group: SimGroup): Promise<string[]> =>
-  releaseNodes({ group, nodes: group.nodes(), status: group.status }, 'deleted', simClock(group.world));
+  releaseNodes({ group, nodes: group.nodes(), status: group.status }, simClock(group.world));
 
 const shown = ({ world }: SimGroup, name: string): unknown[] =>
   [...world.redis.values()].map(({ config }) => config[name]);
