@@ -81,11 +81,7 @@ interface LivePrimary {
 function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, current }: LivePrimary): Status {
   const { spec } = before;
   const { name } = current;
-  // The replication ID is recorded even while paused: after a second restart, nothing would link it to the old one.
-  if (spec.paused)
-    return probed.status.currentPrimary === name
-      ? withReplicationId(withRestartLoss(probed, current), current)
-      : probed.status;
+  if (spec.paused) return pausedStatus(before, probed, { verdict, current });
   const { transition } = probed.status;
   let status = recountLosses(probed);
   const { change } = verdict;
@@ -104,6 +100,19 @@ function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, curren
   if (spec.primary === name || answersRequest) return withRequested(status, name);
   // An adopted primary stays where it was found, as after a loss of status. Only an edit of `spec.primary` moves it.
   return verdict.adopted === undefined ? status : withRequested(status, spec.primary);
+}
+
+/**
+ * Records what a paused group's primary has become. Without its name and replication ID in status, a restart with
+ * less data would go unnoticed. A change that the controller had begun stays open until the group is resumed.
+ */
+function pausedStatus(before: GroupFacts, probed: GroupFacts, { verdict, current }: LivePrimary): Status {
+  const { status } = probed;
+  if (status.currentPrimary === current.name)
+    return withReplicationId(withRestartLoss(probed, current), current);
+  if (verdict.adopted !== 'byHand' || status.transition !== undefined) return status;
+  const adopted = withReplicationId(withPrimary(before, status, { verdict, current }), current);
+  return withRequested(adopted, before.spec.primary);
 }
 
 const withRequested = (status: Status, primary: string): Status =>

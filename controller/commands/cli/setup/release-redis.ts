@@ -107,7 +107,7 @@ export function releaseRedis(
       if (!group.nodes.some((node) => isUnreleased(group, node))) break;
     }
     const withWatchdog = await removeAllWatchdogs(nodes.values(), epoch);
-    await releaseNodes({ group: source.group, nodes, status }, 'deleted', monotonicClock());
+    await releaseNodes({ group: source.group, nodes, status }, monotonicClock());
     const group = await probe();
     const left = group.nodes.filter(
       (node) => node.data === undefined || isUnreleased(group, node) || withWatchdog.includes(node.name),
