@@ -57,8 +57,10 @@ export interface GroupNode {
   readonly name: string;
   readonly endpoint: Endpoint;
   readonly redis: RedisNodePort;
-  /** Passes the group's ID and the nodes' earlier addresses to the connections. */
+  /** Passes on what status has about the node: the group's ID, earlier addresses, and a first AOF. */
   readonly noteRecord?: (status: Status) => void;
+  /** Whether that status lists the node in `firstAofs`. */
+  readonly awaitsFirstAof?: () => boolean;
   readonly isDnsUnreachable?: () => boolean;
   /** A client like those of the group's programs. Absent: this kind of node has none. */
   readonly client?: () => ClientPort;

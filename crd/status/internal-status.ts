@@ -56,6 +56,13 @@ const damagedAofSchema = recordOf('A write to this AOF has failed since its last
   rewrites: z.int().min(0).describe('Its aof_rewrites when the write failed'),
 });
 
+const firstAofSchema = recordOf('The spec asks for an AOF, which this node has yet to complete', {
+  node: z.string().describe('Name of the node'),
+  state: z.enum(['Off', 'Writing', 'Failed']).describe('What its Redis last showed'),
+  since: utcTime.optional().describe('When that state began. Absent: the AOF has not been on yet'),
+  failures: z.int().min(1).optional().describe('How many attempts have failed'),
+});
+
 const snapshotQuestionSchema = z
   .strictObject({
     primary: z.string().describe('The node whose data would stay'),
@@ -127,6 +134,7 @@ export const internalSchema = z
     cleanStop: cleanStopSchema.optional(),
     isSpecPending: flag('The observed generation waits for a Secret, and is not in force'),
     damagedAofs: z.array(damagedAofSchema).optional().describe('The AOFs that need a rewrite'),
+    firstAofs: z.array(firstAofSchema).optional().describe('The nodes that must not restart from an AOF yet'),
     vacated: z
       .array(z.string().describe('Name of the node'))
       .optional()
@@ -179,6 +187,7 @@ export type ReplicationAddresses = z.infer<typeof replicationAddressesSchema>;
 export type CleanStop = z.infer<typeof cleanStopSchema>;
 export type DamagedAof = z.infer<typeof damagedAofSchema>;
 export type Fault = z.infer<typeof faultSchema>;
+export type FirstAof = z.infer<typeof firstAofSchema>;
 export type LeftFault = z.infer<typeof leftFaultSchema>;
 export type SnapshotQuestion = z.infer<typeof snapshotQuestionSchema>;
 export type Reminders = z.infer<typeof remindersSchema>;

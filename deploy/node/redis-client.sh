@@ -56,6 +56,15 @@ setting() { # NAME: $value
   case $value in "$1") value='' ;; "$1$newline"*) value=${value#*"$newline"} ;; *) return 1 ;; esac
 }
 
+# Returns 0 if the AOF is complete. One that was turned on at run time, or follows a full resync, is not until
+# its first rewrite has succeeded. INFO cannot tell that rewrite from a later one.
+is_aof_complete() { # INFO_PERSISTENCE
+  local line
+  for line in aof_rewrite_in_progress:0 aof_rewrite_scheduled:0 aof_last_bgrewrite_status:ok aof_last_write_status:ok; do
+    case $1 in *"$newline$line"*) ;; *) return 1 ;; esac
+  done
+}
+
 own_addresses() { $limiter 1 hostname -I 2>/dev/null; }
 # Keeps the address that is known unless Redis is found at another one.
 find_redis() { # $redis_host

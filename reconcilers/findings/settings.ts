@@ -6,6 +6,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Unwritable } from '../facts/memory.ts';
 import { type Wording, worded } from '../facts/wording.ts';
 import { withheldChanges } from '../plan/settings/costly-settings.ts';
+import { whyNoAof } from '../plan/settings/first-aof.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { carriedOver, type Pass } from './reported.ts';
 
@@ -71,7 +72,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
       return (status.findings ?? [])
         .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))
         .map((one) => ({ ...one, reason }));
-    return withheldChanges(group, node).map(({ name, shown, wanted, cost }) =>
+    const costly = withheldChanges(group, node).map(({ name, shown, wanted, cost }) =>
       worded({
         reason,
         subject: `${node.name}/${name}`,
@@ -81,6 +82,10 @@ export function withheldSettings(group: GroupFacts): Finding[] {
         more: 'A later edit of it is applied, whatever it costs.',
       }),
     );
+    const advice = whyNoAof(group, node);
+    if (advice === undefined) return costly;
+    const fact = `${node.name} has no AOF yet, so a power cut would cost its writes since the last snapshot.`;
+    return [...costly, worded({ reason, subject: `${node.name}/appendonly`, fact, ...advice })];
   });
 }
 

@@ -24,6 +24,7 @@ import { backupRetries, saveRetries } from './retries.ts';
 import { temporaryChanges } from './settings/apply-imposed.ts';
 import { unsavedWrites } from './settings/config-files.ts';
 import { isWithheld } from './settings/costly-settings.ts';
+import { firstAofActions, lacksAof } from './settings/first-aof.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { reconnectStalled } from './stalled-links.ts';
@@ -44,8 +45,14 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
   const restarts = redisStarts(group);
   const resumed = resumedWrites(group, primary);
   const unfinished = unfinishedSteps(group, primary);
-  const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
-    isWithheld(group, node, setting),
+  const settings = configActions(
+    group,
+    primary,
+    replicas.actions,
+    lift,
+    (node, setting) =>
+      // `firstAofActions` turns the AOF on.
+      (setting === 'appendonly' && lacksAof(group, node)) || isWithheld(group, node, setting),
   );
   // Actions run in the listed order, and action-order.ts says which ones a failure skips. These positions matter:
   // - Pauses end, and a closed primary gets its `settings`, before the programs start, so that these can write.
@@ -112,6 +119,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
       ...saves.actions,
       ...temporary.actions,
       ...resync.actions,
+      ...firstAofActions(group, primary, mainActions),
       // These kills are `fence` actions. They come last, because a failed fence skips everything after it.
       ...killsAfterFailedStop(group, primary),
     ],

@@ -6,6 +6,7 @@ import { damagedAof } from '../facts/causes/damaged-aof.ts';
 import { isVacated } from '../facts/drained-nodes.ts';
 import { podLoss } from '../findings/pods.ts';
 import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
+import { firstAofOf } from '../plan/settings/first-aof.ts';
 import { cleanStopOf } from '../primary/clean-stop.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { Reason } from '../reasons.ts';
@@ -20,6 +21,7 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
   return {
     cleanStop: cleanStopOf(pass.group),
     damagedAofs: nodes.flatMap((node) => damagedAof(pass.group, node) ?? []),
+    firstAofs: nodes.flatMap((node) => firstAofOf(pass.group, node) ?? []),
     vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, findings),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,

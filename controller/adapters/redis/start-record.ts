@@ -6,6 +6,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { configuredReplicas } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { deviatingSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
+import { aofOff, isAofUnfinished } from '../../../reconcilers/plan/settings/first-aof.ts';
 import { appliedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import type { StartRecord } from '../../ports/host.ts';
 import { list } from './answers.ts';
@@ -18,10 +19,13 @@ interface Server {
   readonly name: string;
   readonly redis: Pick<RedisNode, 'query' | 'password'>;
   readonly membership?: Membership | undefined;
+  readonly awaitsFirstAof?: () => boolean;
 }
 
 export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: ServerView): StartRecord {
   const mark = server.membership?.markOf(server.name);
+  const withoutAof = server.awaitsFirstAof?.() === true && isAofUnfinished(view);
+  const saved = withoutAof ? { ...view, config: { ...view.config, ...aofOff } } : view;
   return {
     ...(view.guard?.isOn === true && { user: guardUser(server.name), ...(mark && { mark }) }),
     ...(view.role === 'replica' && { replicaOf: view.of }),
@@ -30,7 +34,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
     peers: spec.nodes.flatMap(({ name, redis: { host, port } }) =>
       name === server.name ? [] : [{ name, host, port }],
     ),
-    directives: () => directivesOf(spec, server, view),
+    directives: () => directivesOf(spec, server, saved),
   };
 }
 

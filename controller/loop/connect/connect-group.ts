@@ -25,6 +25,7 @@ import type { SecretsPort } from '../../ports/secrets.ts';
 import type { ConnectGroup } from '../pass/connected-groups.ts';
 import { isOwnNode } from '../pass/own-machine.ts';
 import { pulledSnapshots } from './connect-snapshots.ts';
+import { firstAofNote } from './first-aof-note.ts';
 
 type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
 
@@ -150,17 +151,22 @@ async function connectNode(
     checkedOptions: () => redis.checkedOptions(),
     isController: options.connectionPrefix === controllerPrefix,
   });
+  const { noteRecord, awaitsFirstAof } = firstAofNote(name, status);
   return {
     name,
     endpoint: { host, port },
     redis,
-    noteRecord: (status) => membership?.noteRecord(status),
+    noteRecord: (latest) => {
+      membership?.noteRecord(latest);
+      noteRecord(latest);
+    },
+    awaitsFirstAof,
     isDnsUnreachable: () => membership?.names.isDnsUnreachable(host) === true,
     access: redis.access,
     newLogins: { redis: { attempt: () => redis.tryLogin() }, ...(hostLogin && { host: hostLogin }) },
     presence: presenceAt(redis, address),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
-    startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
+    startRecord: (view) => startRecordOf(spec, { name, redis, membership, awaitsFirstAof }, view),
     // A drill's client must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...address, connectionName: 'drill' }),
     ...dataClients,

@@ -13,12 +13,13 @@ import {
   rewriteHazard,
   type StartupConfig,
 } from '../../../reconcilers/plan/settings/config-rewrite.ts';
+import { aofOff, isAofUnfinished } from '../../../reconcilers/plan/settings/first-aof.ts';
 import { RedisReason } from '../../adapters/redis/refusals.ts';
 import { errnoOfErrorReply } from '../../adapters/redis/transport/classify-fault.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { StartRecord } from '../../ports/host.ts';
 import type { Reply } from '../../ports/redis-node.ts';
-import { done } from './outcomes.ts';
+import { done, inOrder } from './outcomes.ts';
 
 /**
  * Saves to the start record, a file on the host that the start hook applies when Redis starts. Without a
@@ -56,10 +57,24 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   if (config !== undefined && config.kind !== 'done') return notPersisted(config);
   const hazard = config && rewriteHazard(config.value);
   if (hazard !== undefined) return { kind: 'done', detail: { [unsavedDetail]: hazard, [skippedDetail]: 1 } };
-  const awake = await wakeFence(node);
-  const outcome = awake.kind === 'done' ? await node.redis.persistConfig() : awake;
+  const outcome = await inOrder([
+    () => interruptFirstAof(node),
+    () => wakeFence(node),
+    () => node.redis.persistConfig(),
+  ]);
   if (outcome.kind !== 'done') return notPersisted(outcome);
   return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
+}
+
+/**
+ * Turns off an AOF that is not complete yet, since Redis would start from it and ignore its RDB. The save cannot wait
+ * for it, because it may hold a new role. A later pass begins the AOF again.
+ */
+async function interruptFirstAof({ redis, awaitsFirstAof }: GroupNode): Promise<Outcome> {
+  if (awaitsFirstAof?.() !== true) return done;
+  const view = await redis.observe();
+  if (view.state !== 'answers') return unknown('Redis does not answer.');
+  return view.configFile !== undefined && isAofUnfinished(view) ? redis.setConfig(aofOff) : done;
 }
 
 /** Turns a dormant write fence on until the next pass. Saved in its dormant form, it would be off after a restart. */

@@ -178,6 +178,8 @@ correct_config() {
   # With an old value of these, Redis would load the wrong data file, or fail to reach its primary.
   for name in appendonly tls-replication; do
     setting $name || value=''
+    # The AOF may be the first one, which Redis must not start from before it is complete.
+    [ $name != appendonly ] || [ "$value" != yes ] || is_aof_complete "$(ask_redis info persistence)" || value=''
     [ -n "$value" ] || value=$(sed -n "s/^$name //p" "$run/last-start/directives" 2>/dev/null | tr -d '"')
     [ -z "$value" ] || [ "$(last_value $name | tr YESNO yesno)" = "$value" ] || need_setting $name "$value" no
   done

@@ -28,19 +28,23 @@ storage_settings() {
 
 # Returns 0 if the files will hold all data after a SIGTERM: Redis has save points, or a complete AOF.
 will_save_everything() { # STORAGE
-  local info value name
+  local info value
   # Since Redis 7.
   ! setting shutdown-on-sigterm || case $value in *nosave* | *force*) return 1 ;; esac
   case $1 in rdb\ *) setting save && [ -n "$value" ]; return ;; esac
-  # An AOF that was turned on at run time, or follows a full resync, is incomplete until its first rewrite has
-  # succeeded.
-  info=$(ask_redis info persistence) || return 1
-  for name in aof_rewrite_in_progress:0 aof_rewrite_scheduled:0 aof_last_bgrewrite_status:ok aof_last_write_status:ok; do
-    field "${name%:*}" && [ "$value" = "${name#*:}" ] || return 1
-  done
+  info=$(ask_redis info persistence) && is_aof_complete "$info" || return 1
   # Redis goes on writing to a file that was deleted or replaced.
   # sed and tr turn the files' sizes into a sum, such as 88+1024+0.
   field aof_current_size && [ "$value" -le $(($(data_files "$1" | sed 's/ .*/+/' | tr -d '\n')0)) ]
+}
+
+# Turns off an AOF that Redis may be writing for the first time, since Redis ignores a SIGTERM until that ends.
+# That is the case if the start record still says appendonly no, and after a replica's full resync. Returns 0.
+end_first_aof() { # POSITION; $info: INFO persistence
+  local value
+  field aof_enabled && [ "$value" = 1 ] && ! is_aof_complete "$info" || return 0
+  [ "${1##* }" = replica ] || grep -qsx 'appendonly "no"' "$lib/start/directives" || return 0
+  ask_redis config set appendonly no >/dev/null || :
 }
 
 # Writes $run/last-state before a stop, unless Redis is loading or unreachable. Returns non-zero if it cannot
@@ -48,6 +52,7 @@ will_save_everything() { # STORAGE
 note_last_state() { # $info: INFO replication
   local position storage
   position=$(position) && is_loaded || return 0
+  end_first_aof "$position"
   { storage=$(storage_settings) && will_save_everything "$storage"; } || storage=''
   mkdir -p "$run" && replace "$run/last-state" "$position$newline$storage"
 }

@@ -6,6 +6,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { ServerView } from '../../facts/observation.ts';
+import { isAofUnsaved } from './first-aof.ts';
 import { isManaged } from './imposed-settings.ts';
 import { canonical } from './redis-config.ts';
 import { type Cost, costOf, loadOf, mayCost } from './setting-costs.ts';
@@ -146,10 +147,11 @@ export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (r
   });
 }
 
-/** True if a restart might revert a costly setting that somebody else has changed. Its config is then saved again. */
+/** True if a restart might revert a new AOF, or a costly setting that somebody else has changed. It is then saved. */
 export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const { data, memory } = node;
   const before = memory.previousView;
+  if (isAofUnsaved(group, node)) return true;
   if (data === undefined || !isManaged(node)) return false;
   if (before?.runId !== data.runId) return withheldChanges(group, node).length > 0;
   return costlySettings(group.spec).some(([name]) => {

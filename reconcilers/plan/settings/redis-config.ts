@@ -158,7 +158,7 @@ function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>
 }
 
 /** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
-function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
+export function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
   if (refused === undefined || Object.hasOwn(forcedSettings, name) || refused.settings[name] !== value)
     return false;

@@ -1,3 +1,4 @@
+import { firstAofNote } from '../../../controller/loop/connect/first-aof-note.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { HostPort } from '../../../controller/ports/host.ts';
@@ -175,6 +176,7 @@ export function reachedNodes({ spec }: FailoverGroup, machines: Machines): Map<s
     return {
       name: node.name,
       endpoint: node.redis,
+      ...firstAofNote(node.name),
       redis: asNode(node.name, redisAt(machine, redis, machines, shown), world.get(machine)),
       ...(node.ssh === undefined && node.local === undefined
         ? {}

@@ -15,6 +15,7 @@ import {
 import { dirname, join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 import { group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -76,6 +77,7 @@ onShells('redis.conf after an uninstallation', (stage) => {
     await appendFile(redis.configFile, '\n# no last newline');
     await redis.call('REPLICAOF', '127.0.0.1', 1);
     await redis.call('CONFIG', 'SET', 'appendonly', 'yes');
+    await until('the AOF', async () => (await redis.info('aof_rewrite_in_progress')) === '0');
     await rotate(redis);
     await uninstall(redis);
     assert.doesNotMatch(await uninstall(redis), /edited/);
@@ -86,6 +88,18 @@ onShells('redis.conf after an uninstallation', (stage) => {
     assert.equal(await setting(redis, 'appendonly'), 'yes');
     assert.ok((await lstat(redis.configFile)).isSymbolicLink());
     assert.equal((await stat(redis.configFile)).mode & 0o777, 0o600);
+  });
+
+  it('does not get an AOF that is still being written', async (t) => {
+    const redis = await started(t);
+    await redis.fill(100, { replicas: 0 });
+    await redis.call('SAVE');
+    await redis.call('CONFIG', 'SET', 'rdb-key-save-delay', 1_000_000);
+    await redis.call('CONFIG', 'SET', 'appendonly', 'yes');
+    await uninstall(redis);
+    await redis.kill();
+    await redis.start();
+    assert.equal(await redis.keys(), 100);
   });
 
   it('loses the guard, the write fence and the old password of an earlier CONFIG REWRITE', async (t) => {

@@ -56,7 +56,7 @@ async function hooked(t: TestContext, lines = '', password = 'first') {
 function connect(
   t: TestContext,
   machine: HookedNode,
-  { passwords = ['first'], config = {}, user = 'default' } = {},
+  { passwords = ['first'], config = {}, user = 'default', isFirstAof = false } = {},
 ) {
   const spec = { redis: { config }, nodes: [] } as never;
   const [password, ...formerPasswords] = passwords.map((one) => new Secret(one));
@@ -81,7 +81,8 @@ function connect(
       },
     },
   );
-  const startRecord: GroupNode['startRecord'] = (view) => startRecordOf(spec, { name: 'a', redis }, view);
+  const startRecord: GroupNode['startRecord'] = (view) =>
+    startRecordOf(spec, { name: 'a', redis, awaitsFirstAof: () => isFirstAof }, view);
   return { name: 'a', redis, host: { startHook: () => recorder }, startRecord } as unknown as GroupNode;
 }
 
@@ -113,6 +114,28 @@ test('a limit and an AOF that were set by hand outlive a crash, whatever the spe
   assert.deepEqual(await persist(node, 1), done);
   await restart();
   assert.deepEqual([await setting('maxmemory'), await setting('appendonly')], ['100000000', 'yes']);
+});
+
+test('during its first AOF, Redis restarts from its RDB, and saves that at a clean stop', async (t) => {
+  const { server, machine, restart } = await hooked(t, 'save 900 1');
+  const node = connect(t, machine, { config: { appendonly: 'yes' }, isFirstAof: true });
+  const beginAof = async () => {
+    await server.call('CONFIG', 'SET', 'rdb-key-save-delay', 1_000_000);
+    await server.call('CONFIG', 'SET', 'appendonly', 'yes');
+    await server.call('CONFIG', 'SET', 'rdb-key-save-delay', 0);
+    assert.deepEqual(await persist(node, 1), done);
+  };
+  await server.fill(100, { replicas: 0 });
+  await server.call('SAVE');
+  await beginAof();
+  await restart();
+  assert.equal(await server.keys(), 100);
+
+  await beginAof();
+  await server.fill(1, { prefix: 'later', replicas: 0 });
+  await machine.stop();
+  await machine.start();
+  assert.equal(await server.keys(), 101);
 });
 
 const ofEarlierRelease =

@@ -12,6 +12,7 @@ import type {
   ServerView,
 } from '../../../reconcilers/facts/observation.ts';
 import { historyOf } from '../../../reconcilers/lineage/history.ts';
+import { aofView, switchAof } from './append-only.ts';
 import { reportedOffset } from './history.ts';
 import type { Server, ServerConnection } from './server.ts';
 import { dropClients, endSave, goOn, isBusy, isThere } from './server.ts';
@@ -151,6 +152,7 @@ export class RedisCommands {
       saveGuard(server);
       noteAssignment(server, Number(/:(\d+)$/.exec(from.name)?.[1] ?? server.claimed));
     } else server.config[String(name)] = String(value);
+    if (name === 'appendonly') switchAof(server, value === 'yes', this.#stage.now);
     return ok;
   }
 
@@ -206,7 +208,7 @@ export class RedisCommands {
         : { previousReplicationId: former.id, previousEndOffset: former.end - data.segment.zero }),
       offset: reportedOffset(data),
       keys: this.#stage.keysIn(data) - server.expiredKeys,
-      ...appendOnlyOf(server),
+      ...aofView(server, now),
       ...integrityView(server),
       usedMemoryBytes: 1_000_000,
       ...(server.rejected > 0 && { rejectedConnections: server.rejected }),
@@ -273,11 +275,6 @@ function writeBlockOf(server: Server, now: number): Pick<PrimaryView, 'writeBloc
 
 export function shownPosition({ role, data, integrity: { errorReplies } }: Server): ReplicationPosition {
   return { role, replicationId: data.segment.id, offset: reportedOffset(data), errorReplies };
-}
-
-/** INFO persistence; what is in the file beside the writes is passed over. */
-function appendOnlyOf({ data, appendOnly }: Server): { aofBytes?: number } {
-  return appendOnly ? { aofBytes: data.offset } : {};
 }
 
 function listed(server: Server): string {

@@ -1,4 +1,5 @@
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { type AppendOnly, endFirstAof, leaveFiles, withoutAof } from './append-only.ts';
 import type { Data } from './history.ts';
 import { continued, emptyData, isPart } from './history.ts';
 import { freshGuard, type Linked } from './sim-guard.ts';
@@ -16,7 +17,7 @@ export interface ServerConnection {
 }
 
 /** One simulated Redis server: what it holds, which primary it has, what it would come back with. */
-export interface Server extends Linked {
+export interface Server extends Linked, AppendOnly {
   readonly name: string;
   /**
    * loading: it reads its data set from disk. hung: it answers nobody, since it was stopped short (SIGSTOP, a dead
@@ -79,8 +80,6 @@ export interface Server extends Linked {
   isBehindSlowLink: boolean;
   savedRole: { role: 'primary' | 'replica'; of: string | undefined };
   hook: SimHook | undefined;
-  /** It keeps an append-only file (`appendonly yes`). */
-  appendOnly: boolean;
   /** The data set on its disk. */
   snapshot: Data;
   /** The snapshot that is being written. */
@@ -167,7 +166,7 @@ export function freshServer(name: string, now: number): Server {
     isBehindSlowLink: false,
     savedRole: { role: 'primary', of: undefined },
     hook: undefined,
-    appendOnly: false,
+    ...withoutAof,
     snapshot: emptyData(`${name}-0`),
     saving: undefined,
     config: { ...defaults },
@@ -210,6 +209,7 @@ export function writesEndAt(server: Server): number {
 /** What was under way by itself and is done now: the data set is loaded, a snapshot is written. */
 export function finish(server: Server, now: number): void {
   endSave(server, now);
+  endFirstAof(server, now);
   if (server.process === 'loading' && now >= server.loadedAt) server.process = 'running';
 }
 
@@ -267,7 +267,8 @@ export function endProcess(server: Server, how: 'crashed' | 'stopped', now: numb
   if (server.process === 'crashed' || server.process === 'stopped') return;
   endSave(server, now);
   if (how === 'stopped') beforeCleanStop(server);
-  if (how === 'stopped' || server.appendOnly) server.snapshot = server.data;
+  if (how === 'stopped') server.snapshot = server.data;
+  leaveFiles(server);
   server.process = how;
   server.saving = undefined;
   server.endedAt = now;

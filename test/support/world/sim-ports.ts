@@ -1,4 +1,5 @@
 import type { Command } from '../../../controller/adapters/redis/answers.ts';
+import { firstAofNote } from '../../../controller/loop/connect/first-aof-note.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 import type { FencePort } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
@@ -217,6 +218,7 @@ export function simNodes(world: World, meddling: Meddling, sessions = noSessions
         {
           name,
           endpoint: { host: name, port: redisPort },
+          ...firstAofNote(name),
           redis: new DirectRedis(world, name, meddling, sessions),
           host: new DirectHost(world, name, meddling, sessions),
           fence: simFence(world, name, meddling),

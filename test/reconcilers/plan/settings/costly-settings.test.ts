@@ -117,7 +117,6 @@ const free: readonly Row[] = [
   ['maxmemory-policy', 'allkeys-lfu', 'allkeys-lru', full],
   ['maxclients', '1000', '50', { clients: 5 }],
   ['stop-writes-on-bgsave-error', 'no', 'yes'],
-  ['appendonly', 'no', 'yes'],
   ['save', '', '900 1'],
   ['save', '900 1', '60 1'],
   ['appendfsync', 'everysec', 'always'],
