@@ -92,6 +92,8 @@ export interface GroupAccess {
   watch(onChange: () => void): () => void;
   /** Changes all given fields or none. Resolves with whether anything changed. */
   editSpec(edit: SpecEdit): Promise<boolean>;
+  /** Edits the group's YAML text, and resolves with whether it changed. Absent: the store keeps no text. */
+  readonly editDocument?: (edit: (text: string) => string) => Promise<boolean>;
   /**
    * Submits a request by computing an annotation from its current value. The empty string means no request,
    * and withdraws one. Concurrent calls lose nothing, so `edit` may run more than once.

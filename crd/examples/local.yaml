@@ -16,5 +16,6 @@ spec:
   redis:
     auth:
       passwordFrom: { file: /etc/understudy/local/redis-password }
+    config: { appendonly: "yes" }
   units:
     - name: bot.service

@@ -25,7 +25,7 @@ spec:
     auth:
       passwordFrom: { secret: { name: redis-auth, key: password } }
     unit: redis-server.service
-    config: { appendonly: "yes" } # optional: set on every node
+    config: { appendonly: "yes" } # set on every node; without an AOF, a power cut loses writes
   ssh:
     privateKeyFrom: { secret: { name: understudy-ssh, key: id_ed25519 } }
     knownHostsFrom: { secret: { name: understudy-ssh, key: known_hosts } }

@@ -7,7 +7,8 @@ import { groupPath, yamlDocuments } from './yaml-source.ts';
 
 /** Edits one field of a group's YAML file in place. The text must be valid for `parseFailoverGroup`. */
 
-type Value = string | boolean;
+/** A map is written on one line, and only where the field is missing or empty. */
+type Value = string | boolean | { readonly [field: string]: Value };
 interface Splice {
   readonly start: number;
   readonly end: number;
@@ -46,6 +47,7 @@ function plainIsSafe(text: string): boolean {
 
 function scalarText(value: Value, style: string | null | undefined): string {
   if (typeof value === 'boolean') return String(value);
+  if (typeof value === 'object') return JSON.stringify(value).replaceAll('":', '": ');
   if (style === Scalar.QUOTE_SINGLE) return `'${value.replaceAll("'", "''")}'`;
   return style === Scalar.PLAIN && plainIsSafe(value) ? value : JSON.stringify(value);
 }
@@ -128,19 +130,46 @@ function spliceFor(text: string, spec: unknown, field: string, value: Value): Sp
   return spec.flow === true ? insertInFlow(spec, field, value) : insertInBlock(text, spec, field, value);
 }
 
+const nested = (path: readonly string[], value: Value): Value =>
+  path.reduceRight((inner: Value, field) => ({ [field]: inner }), value);
+
+/** Descends as far as the maps of `path` exist, and sets the rest there. */
+function spliceAt(
+  text: string,
+  map: unknown,
+  [field = '', ...rest]: readonly string[],
+  value: Value,
+): Splice {
+  const inner = isMap(map) && rest.length > 0 ? map.get(field, true) : undefined;
+  return isMap(inner) ? spliceAt(text, inner, rest, value) : spliceFor(text, map, field, nested(rest, value));
+}
+
+function withValue(data: unknown, [field, ...rest]: readonly string[], value: Value): unknown {
+  if (field === undefined) return value;
+  return { ...(data as object | undefined), [field]: withValue(valueAt(data, field), rest, value) };
+}
+
 /**
  * The text with one value changed and every other byte as before. If the field is missing, a line (or an
  * entry of a flow map) is added. The result is parsed again, and the edit is refused if anything else has
  * changed. Throws EditError.
  */
-export function setSpecField(text: string, field: 'primary' | 'paused', value: Value): string {
+function setInSpec(text: string, path: readonly string[], value: Value): string {
   const { map, data } = read(text);
-  const { start, end, text: added } = spliceFor(text, map.get('spec', true), field, value);
+  const { start, end, text: added } = spliceAt(text, map.get('spec', true), path, value);
   const edited = text.slice(0, start) + added + text.slice(end);
-  const wanted = data && { ...data, spec: { ...data.spec, [field]: value } };
+  const wanted = data && withValue(data, ['spec', ...path], value);
   if (wanted !== undefined && isDeepStrictEqual(dataOf(edited), wanted)) return edited;
-  throw new EditError(`spec.${field} cannot be changed without changing something else: edit it by hand`);
+  throw new EditError(
+    `spec.${path.join('.')} cannot be changed without changing something else: edit it by hand`,
+  );
 }
+
+export const setSpecField = (text: string, field: 'primary' | 'paused', value: string | boolean): string =>
+  setInSpec(text, [field], value);
+
+export const setRedisSetting = (text: string, name: string, value: string): string =>
+  setInSpec(text, ['redis', 'config', name], value);
 
 /** The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor. */
 export class EditError extends Error {

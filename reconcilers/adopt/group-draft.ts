@@ -1,3 +1,4 @@
+import { isCache } from './aof-default.ts';
 import { foundPrograms, isSingleton } from './programs.ts';
 import { primaryAmong, type SurveyedHost, speaksTls, type TlsFiles } from './surveyed-host.ts';
 
@@ -53,7 +54,7 @@ export function groupDraft(
     '  redis:',
     ...redisLines(primary, sourceText(namespace, 'redis-password', 'redis-auth', 'password')),
     ...(hosts.some(speaksTls) ? tlsLines(tlsSpec(tls, namespace)) : []),
-    ...(copiesSettings ? copiedSettings(primary) : noSettings),
+    ...configLines(copiesSettings ? copiedSettings(primary) : {}, hosts),
     '  ssh:',
     `    privateKeyFrom: ${sourceText(namespace, 'ssh-key', 'understudy-ssh')}`,
     `    knownHostsFrom: ${sourceText(namespace, 'known-hosts', 'understudy-ssh')}`,
@@ -95,6 +96,7 @@ export function serversDraft(
   const redis = {
     auth: auth && { ...auth, passwordFrom: sourceOf(namespace, auth.passwordFrom, 'redis-auth', 'password') },
     tls: tls && tlsSpec(tls, namespace),
+    config: needsAof(hosts) ? { appendonly: 'yes' } : undefined,
   };
   return [
     ...headLines(name, namespace, schema, 'docs/docker.md'),
@@ -177,18 +179,33 @@ function redisLines(primary: SurveyedHost | undefined, passwordFrom: string): st
   ];
 }
 
-const noSettings: readonly string[] = [
-  '    # Settings to keep on every node. Without them, status reports where the nodes differ.',
-  '    config: {}',
+const needsAof = (hosts: readonly SurveyedHost[]): boolean =>
+  !isCache(hosts.map(({ redis }) => redis?.settings ?? {}));
+
+const copiedSettings = (primary: SurveyedHost | undefined): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(primary?.redis?.settings ?? {}).filter(
+      ([name, value]) => name !== 'maxmemory' || value !== '0',
+    ),
+  );
+
+const aofLines: readonly string[] = [
+  '      # With "no", a power cut loses every write since the last snapshot.',
+  '      appendonly: "yes"',
 ];
 
-function copiedSettings(primary: SurveyedHost | undefined): string[] {
-  const { settings = {} } = primary?.redis ?? {};
-  const copied = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
+function configLines(copied: Readonly<Record<string, string>>, hosts: readonly SurveyedHost[]): string[] {
+  const getsAof = needsAof(hosts);
+  const lines = [
+    ...Object.entries(copied)
+      .filter(([name]) => name !== 'appendonly' || !getsAof)
+      .map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),
+    ...(getsAof ? aofLines : []),
+  ];
   return [
-    '    # As the primary has them now. Every node gets the same.',
-    '    config:',
-    ...copied.map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),
+    '    # Settings to keep on every node. For the others, status reports where the nodes differ.',
+    lines.length === 0 ? '    config: {}' : '    config:',
+    ...lines,
   ];
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { EditError, setSpecField } from '../../crd/yaml/edit.ts';
+import { EditError, setRedisSetting, setSpecField } from '../../crd/yaml/edit.ts';
 
 const quantshift = readFileSync(new URL('../../crd/examples/quantshift.yaml', import.meta.url), 'utf8');
 
@@ -10,6 +10,25 @@ test('a switchover changes the one word and no other byte', () => {
   const edited = setSpecField(quantshift, 'primary', 'ct101');
   assert.equal(edited, quantshift.replace('  primary: ct100 ', '  primary: ct101 '));
   assert.equal(setSpecField(edited, 'primary', 'ct100'), quantshift);
+});
+
+test('a Redis setting is added with the maps that it lacks, and no other byte changes', () => {
+  const cases: [string, string][] = [
+    [
+      'spec:\n  primary: a # why\n',
+      'spec:\n  primary: a # why\n  redis: {"config": {"appendonly": "yes"}}\n',
+    ],
+    ['spec:\n  redis: {unit: x}\n', 'spec:\n  redis: {unit: x, config: {"appendonly": "yes"}}\n'],
+    ['spec:\n  redis:\n    config: {}\n', 'spec:\n  redis:\n    config: {appendonly: "yes"}\n'],
+    ['spec:\n  redis:\n    config: # none\n', 'spec:\n  redis:\n    config: {"appendonly": "yes"} # none\n'],
+    [
+      'spec:\n  redis:\n    config:\n      hz: 20\n  units: []\n',
+      'spec:\n  redis:\n    config:\n      hz: 20\n      appendonly: "yes"\n  units: []\n',
+    ],
+  ];
+  for (const [before, after] of cases) assert.equal(setRedisSetting(before, 'appendonly', 'yes'), after);
+  const shared = 'x: &all {hz: 20}\nspec:\n  redis:\n    config: *all\n';
+  assert.throws(() => setRedisSetting(shared, 'appendonly', 'yes'), EditError);
 });
 
 test('the way in which a value was quoted stays', () => {

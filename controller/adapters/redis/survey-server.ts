@@ -1,5 +1,6 @@
+import { persistenceSettings } from '../../../reconcilers/adopt/aof-default.ts';
 import type { SurveyedServer } from '../../../reconcilers/adopt/server-obstacles.ts';
-import { errorOf, textOf } from './answers.ts';
+import { type Command, errorOf, list, textOf } from './answers.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { configFileOf, parseInfo } from './probe/info.ts';
 import { loadedModules } from './probe/loaded-config.ts';
@@ -26,7 +27,8 @@ export async function surveyServer(
       ? droppedView(true)
       : { state: 'unusable', detail: 'it closes the connection: a port with TLS needs rediss://' };
   const { connection } = opened;
-  const reply = await connection.run([['info'], ['client', 'LIST'], ['config', 'GET', 'port']], timeoutMs);
+  const settings = persistenceSettings.map((name): Command => ['config', 'GET', name]);
+  const reply = await connection.run([['info'], ['client', 'LIST'], ...settings], timeoutMs);
   connection.close();
   if (reply.kind !== 'answered') return { state: 'silent' };
   const [text = '', clients = ''] = reply.answers.map(textOf);
@@ -38,6 +40,7 @@ export async function surveyServer(
   return {
     state: 'answers',
     info,
+    settings: Object.fromEntries(reply.answers.slice(2).map(list)),
     runId: fields.get('run_id'),
     replicationId: fields.get('master_replid'),
     primaryPort: Number(fields.get('master_port')),

@@ -5373,6 +5373,34 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                    firstAofs:
+                      description: The nodes that must not restart from an AOF yet
+                      type: array
+                      items:
+                        description: The spec asks for an AOF, which this node has yet to complete
+                        type: object
+                        required:
+                          - node
+                          - state
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          state:
+                            description: What its Redis last showed
+                            type: string
+                            enum:
+                              - "Off"
+                              - Writing
+                              - Failed
+                          since:
+                            description: "When that state began. Absent: the AOF has not been on yet"
+                            type: string
+                          failures:
+                            description: How many attempts have failed
+                            type: integer
+                            format: int64
+                            minimum: 1
                     vacated:
                       description: The drained nodes that the primary has left, so that their maintenance may have begun
                       type: array

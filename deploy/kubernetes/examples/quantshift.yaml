@@ -18,6 +18,7 @@ spec:
   redis:
     auth:
       passwordFrom: { secret: { name: redis-auth, key: password } }
+    config: { appendonly: "yes" }
   ssh:
     privateKeyFrom: { secret: { name: understudy-ssh, key: ssh-key } }
     knownHostsFrom: { secret: { name: understudy-ssh, key: known-hosts } }

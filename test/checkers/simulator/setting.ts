@@ -97,10 +97,11 @@ export function shippedSetting(seed: number, setup: ShippedSetup): Setting {
   const names = ['a', 'b', 'c'].slice(0, spec.nodes.length);
   const hasHosts = spec.nodes.every(({ ssh }) => ssh !== undefined);
   const { leaseSeconds, cooldownSeconds, maxLagBytes, mode, killAfterSeconds } = spec.failover;
+  const { appendonly } = spec.redis.config;
   return {
     ...drawn,
     // The simulated Redis has no memory limit and no save points to set.
-    shipped: { ...spec, redis: { ...spec.redis, config: {} } },
+    shipped: { ...spec, redis: { ...spec.redis, config: appendonly === undefined ? {} : { appendonly } } },
     names,
     hasHosts,
     hasPods: !hasHosts,
@@ -115,7 +116,9 @@ export function shippedSetting(seed: number, setup: ShippedSetup): Setting {
     placement: controllers === 'onEachNode' ? 'nodes' : 'apart',
     controllers: controllers === 'onEachNode' ? 0 : controllers,
     fencedNodes: hasPowerFences ? names : [],
+    // The others begin with snapshots only, and get their AOF from the controller.
     appendOnly: drawn.appendOnly.length > 0 ? names : [],
+    hasAofSetting: true,
   };
 }
 

@@ -143,6 +143,8 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
       throw new UnderstudyError('GroupInvalid', `The group ${name} was deleted from the database.`);
     });
   };
+  const editDocument = (edit: (text: string) => string): Promise<boolean> =>
+    change((value, document) => withEdit(value, () => edit(document), locationOf(name)));
   return {
     ...baseAccess(view, name, () => view.refresh()),
     ...(rows.parsed.ok ? {} : { specProblem: problemOf(rows) }),
@@ -152,7 +154,9 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
     secrets,
     read: async () => groupOf(await current()),
     watch: (onChange) => poll(view, onChange),
-    editSpec: (edit) => change((value, document) => withEdit(value, document, edit, locationOf(name))),
+    editSpec: (edit) =>
+      editDocument((text) => editedSpec(text, validGroup(text, locationOf(name)).spec, edit)),
+    editDocument,
     request: async (annotation, edit) => {
       await change((value, document) => {
         const declared = validGroup(
@@ -186,9 +190,9 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
   };
 }
 
-function withEdit(value: SpecValue, document: string, edit: SpecEdit, location: string): SpecValue {
+function withEdit(value: SpecValue, edit: () => string, location: string): SpecValue {
   try {
-    const edited = editedSpec(document, validGroup(document, location).spec, edit);
+    const edited = edit();
     return withDocument(value, edited, validGroup(edited, location));
   } catch (cause) {
     if (!(cause instanceof UnderstudyError || cause instanceof EditError)) throw cause;

@@ -28,6 +28,7 @@ import type {
 } from '../../../ports/group-access.ts';
 import { fileAdvice, gitAdvice } from '../../../serve/render/controller-advice.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
+import { editGroupFile } from './edit-group-file.ts';
 import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-document.ts';
 import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
@@ -46,6 +47,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     record: () => readRecordedStatus(file, choice.stateDir, group),
     watch: (onChange) => watchFolder(dirname(file), onChange),
     editSpec: (edit) => editReversibly(file, edit, choice.stateDir),
+    editDocument: (edit) => editGroupFile(file, edit),
     request: async (annotation, edit) => {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },

@@ -21,6 +21,8 @@ import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import { asResumed } from '../status/plan-command.ts';
 import type { Session } from './admin-logins.ts';
+import type { AofProposal } from './aof-proposal.ts';
+import { withAdvice } from './changes.ts';
 import type { StorePlan } from './database/store-plan.ts';
 import { askOperator, offerFenceDrills, runStep } from './fence-drills.ts';
 import { awaitSource } from './git/git-plan.ts';
@@ -37,7 +39,7 @@ export function activate(
   { after: found, settle }: StorePlan,
   record: SetupRecord,
   { needed }: NodeRemovals,
-  coversPrograms: boolean,
+  { coversPrograms, aof }: { readonly coversPrograms: boolean; readonly aof: AofProposal },
 ): Promise<CommandOutcome | undefined> {
   const { group } = found;
   const choice = choiceOf(found);
@@ -48,6 +50,7 @@ export function activate(
     const syncFailure = await awaitSource(session, access, choice);
     if (syncFailure !== undefined) return syncFailure;
     if (!isDeepStrictEqual(installedFields(await access.read()), installedFields(group))) return undefined;
+    const advice = await aof.apply(access);
     if (record.isUnfinished) {
       const staysPaused = session.flags.paused === true || gitOriginOf(await access.read())?.committed.paused;
       const paused = staysPaused ? undefined : await resumeAfterPlan(session, access);
@@ -59,7 +62,7 @@ export function activate(
     const outcome =
       (await refuseIfReplicating(access, record)) ??
       (await awaitFailoverReady(session, access, coversPrograms));
-    return runFinalChecks(session, choice, outcome);
+    return withAdvice(await runFinalChecks(session, choice, outcome), advice);
   });
 }
 

@@ -6,6 +6,7 @@ import type { CommandOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { activate } from './activation.ts';
 import { type AdminLogin, destinationOf, logIn, type Session, usingSession } from './admin-logins.ts';
+import { aofProposal, surveyedPersistence } from './aof-proposal.ts';
 import {
   type Change,
   changeDocuments,
@@ -125,12 +126,17 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
     })),
     ...git.retire,
   ];
-  const effects = [...git.effects, ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : [])];
+  const aof = await aofProposal(spec, git.isFollowed, surveyedPersistence(spec, options));
+  const effects = [
+    ...git.effects,
+    ...aof.effects,
+    ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : []),
+  ];
   const listed = [...changes, ...effects];
   // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another setup.
   const outcome =
     (await makeChanges(session, changes, effects)) ??
-    (await activate(session, store, record, removals, containers.length === 0)) ??
+    (await activate(session, store, record, removals, { coversPrograms: containers.length === 0, aof })) ??
     (await setUpAgain(session, metadata.name, listed));
   return withAdvice(
     {

@@ -30,6 +30,8 @@ import { createDeployKey, type FetchedCommit, trialFetch } from './trial-fetch.t
 
 /** The steps of a setup that make the service follow a Git repository (--git), or stop following it. */
 export interface GitPlan extends SetupTarget {
+  /** The service follows a repository after this setup. */
+  readonly isFollowed: boolean;
   /** Writes the Git options and credentials, before the services start. */
   readonly configure: readonly Change[];
   /** Removes them from machines that no longer run the group's controller. */
@@ -65,6 +67,7 @@ export async function gitPlan(session: Session, subject: SetupTarget): Promise<G
   const isMissing = fetched?.groups.every(({ group }) => group.metadata.name !== found.group.metadata.name);
   return {
     ...(fetched === undefined ? subject : withCommittedDraft(subject, fetched)),
+    isFollowed: source.options.git !== undefined,
     configure: (await Promise.all(nextMachines.map((machine) => sourceChanges(machine, source)))).flat(),
     retire: await sourceRemoval(oldMachines.filter((machine) => !nextMachines.includes(machine))),
     effects: fetched === undefined ? [] : await commitEffects(session, found, fetched),

@@ -1,0 +1,57 @@
+/** Proposes an AOF to a group whose spec says nothing about it. The controller then turns it on safely. */
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { setRedisSetting } from '../../../../crd/yaml/edit.ts';
+import { isCache, persistenceSettings } from '../../../../reconcilers/adopt/aof-default.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { type SurveyOptions, settingsAt } from '../../operations/survey/survey.ts';
+import { type Listed, thisMachine } from './changes.ts';
+
+export interface AofProposal {
+  readonly effects: readonly Listed[];
+  /** Edits the spec. It runs once the controllers are up to date, and resolves with advice if the operator must. */
+  apply(access: Pick<GroupAccess, 'editDocument'>): Promise<string | undefined>;
+}
+
+type Settings = Readonly<Record<string, string>>;
+
+const risk = 'Without an AOF, a power cut loses every write since the last snapshot.';
+const adviceTo = (place: string): string =>
+  `${risk} Set spec.redis.config.appendonly to "yes" in ${place}, or to "no" to do without.`;
+
+const onlyAdvice = (advice?: string): AofProposal => ({ effects: [], apply: async () => advice });
+
+const edit: Listed = {
+  on: thisMachine,
+  summary: 'Turn on the AOF: set spec.redis.config.appendonly to "yes"',
+  details: [risk, 'Redis writes it in the background. To do without, decline, and set the field to "no".'],
+};
+
+/** `settingsOf` reads `persistenceSettings` on a node, and is empty if its Redis does not answer. */
+export async function aofProposal(
+  { nodes, redis }: FailoverGroupSpec,
+  followsGit: boolean,
+  settingsOf: (index: number) => Promise<Settings>,
+): Promise<AofProposal> {
+  if (redis.config.appendonly !== undefined) return onlyAdvice();
+  const shown = await Promise.all(nodes.map((_, index) => settingsOf(index)));
+  const known = shown.filter(({ appendonly }) => appendonly !== undefined);
+  if (known.length === 0) return onlyAdvice(adviceTo("the group's spec"));
+  if (isCache(known.map((settings) => ({ ...settings, ...redis.config })))) return onlyAdvice();
+  return followsGit ? onlyAdvice(adviceTo('Git')) : { effects: [edit], apply: askForAof };
+}
+
+async function askForAof({ editDocument }: Pick<GroupAccess, 'editDocument'>): Promise<string | undefined> {
+  try {
+    await editDocument?.((text) => setRedisSetting(text, 'appendonly', 'yes'));
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof UnderstudyError)) throw error;
+    return `${error.message} ${adviceTo("the group's spec")}`;
+  }
+}
+
+export const surveyedPersistence =
+  ({ nodes }: FailoverGroupSpec, options: SurveyOptions) =>
+  (index: number): Promise<Settings> =>
+    settingsAt({ ...options, port: nodes[index]?.redis.port }, index, persistenceSettings);
