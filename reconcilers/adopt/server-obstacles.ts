@@ -9,6 +9,8 @@ import { isLocal, type SurveyedHost, type SurveyedInfo } from './surveyed-host.t
 interface ServerView {
   readonly state: 'answers';
   readonly info: SurveyedInfo;
+  /** Its `persistenceSettings`. */
+  readonly settings?: Readonly<Record<string, string>>;
   readonly runId: string | undefined;
   readonly replicationId: string | undefined;
   /** The port of `info.follows`. */
@@ -46,8 +48,9 @@ export function asHosts(servers: readonly SurveyedServer[], scheme: string): rea
   };
   return servers.map(({ name, host, port, view }) => {
     const info = view.state === 'answers' ? infoOf(view) : undefined;
-    const unknown = { unit: '', listens: [], restart: 'no', settings: {}, clients: [], after: [] };
-    const redis = { ...unknown, port, answer: 'PONG', password: undefined, info };
+    const settings = (view.state === 'answers' && view.settings) || {};
+    const unknown = { unit: '', listens: [], restart: 'no', clients: [], after: [] };
+    const redis = { ...unknown, settings, port, answer: 'PONG', password: undefined, info };
     return { name, address: host, redis, ports: [port], agents: [], programs: [], units: {}, cutOffFrom: [] };
   });
 }

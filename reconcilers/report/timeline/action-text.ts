@@ -93,6 +93,10 @@ export function actionText(action: Action): string {
         ? `Make ${action.node} accept the new password as well as the old one.`
         : `Make ${action.node} accept only the new password.`;
     case 'applyConfig':
+      if (action.isTransient === true && 'appendonly' in action.settings)
+        return action.settings.appendonly === 'yes'
+          ? `Turn on the AOF of ${action.node}. That is saved for its next start once the file is complete.`
+          : `Turn off the AOF of ${action.node} again, since Redis has failed to write it.`;
       if (action.isTransient === true)
         return isDormant({ config: action.settings })
           ? `Make the write fence of ${action.node} dormant: its watchdog wakes it in a partition.`

@@ -1,5 +1,6 @@
 import type { Leadership } from '../../../controller/adapters/leadership/leadership.ts';
 import type { RestoreWork } from '../../../controller/adapters/restore/restore-work.ts';
+import { firstAofNote } from '../../../controller/loop/connect/first-aof-note.ts';
 import { guardedConnect } from '../../../controller/loop/guarded/guarded-nodes.ts';
 import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
@@ -190,6 +191,7 @@ export class ControllerSeat {
         name,
         endpoint: { host: name, port: redisPort },
         redis,
+        ...firstAofNote(name),
         compareWith: (primary, command) =>
           compareContent({ network, process }, [name, primary.name], command),
         ...(hasHosts ? { host: new SimHostPort(options) } : {}),

@@ -37,6 +37,8 @@ export interface StageOptions extends MachineOptions {
   readonly hooked?: readonly string[];
   /** Nodes whose Redis keeps an append-only file. */
   readonly appendOnly: readonly string[];
+  /** The servers have the setting `appendonly`, so that a spec can turn it on. */
+  readonly hasAofSetting?: boolean;
   /** How long (ms) a Redis takes to load its data set. */
   readonly loadMs: number;
   /** How long (ms) a snapshot takes to be written. */
@@ -96,6 +98,9 @@ export class Stage {
       server.hasTunnel = options.hasTunnel === true;
       server.hasTls = options.hasTls === true;
       server.appendOnly = options.appendOnly.includes(name);
+      if (options.hasAofSetting === true)
+        for (const config of [server.config, server.savedConfig])
+          config.appendonly = server.appendOnly ? 'yes' : 'no';
       if (options.hooked?.includes(name)) server.hook = { journal: [] };
       this.servers.set(name, server);
       this.machines.set(name, freshMachine(name, options));

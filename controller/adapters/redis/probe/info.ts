@@ -148,7 +148,9 @@ type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
 function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition, runId: string): InfoData {
   const { keys, persistentKeys, expiringHashes } = countKeys(info);
   const oom = info.get('errorstat_OOM');
-  const isAofFailing = (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
+  // The status of the last write outlasts an AOF that is turned off.
+  const isAofFailing =
+    info.get('aof_enabled') !== '0' && (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
   const data: InfoData = {
     state: 'answers',
     runId,
