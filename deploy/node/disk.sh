@@ -3,9 +3,10 @@
 # prevent one.
 #
 # Terms and shared globals: deploy/node/README.md.
-# Reads: $root, $run, $limiter, $gates (the folder of the warm programs' gates), and $mode, which is "forced"
-#   for the installed node script and "piped" for one that is sent over SSH.
-# Sets: $free, $low_disk, $full_run, $statfs and $measured_free, as described below.
+# Reads: $root, $run, $up, $limiter, $gates (the folder of the warm programs' gates), and $mode, which is
+#   "forced" for the installed node script and "piped" for one that is sent over SSH.
+# Sets: $free, $low_disk, $full_run, $statfs, $measured_free, $data_free and $data_free_due, as described
+#   below.
 # Borrows: `allowed unit UNIT` (group.sh) returns 0 for one of the group's units. From units/gates.sh,
 #   may_read_gate returns 0 for a unit that may have a gate, and make_gates creates their folders.
 
@@ -35,6 +36,19 @@ find_free_space() {
   [ $# -lt 5 ] || free=$(($1 * $2))
   [ $# -lt 5 ] || { [ $(($2 * 20)) -ge "$3" ] && ! is_used_up "$4" "$5"; } || low_disk=yes
   [ $# != 10 ] || { ! is_used_up "$7" "$8" && ! is_used_up "$9" "${10}"; } || full_run=yes
+}
+
+# The last measurement of Redis's data folder, and the uptime in seconds from which the next is due.
+data_free='' data_free_due=0
+
+# Sets $data_free to the free bytes in the data folder of that Redis, or empties it. The folder may be on a
+# disk of its own. It is measured every 30 s, so that most probes start no program.
+find_data_space() { # PID
+  local counts
+  [ "${up%.*}" -ge $data_free_due ] || return 0
+  data_free='' data_free_due=$((${up%.*} + 30))
+  [ -e "$root/proc/$1/cwd" ] && counts=$($limiter 1 stat -f -c '%a * %S' "$root/proc/$1/cwd/" 2>/dev/null) || return 0
+  data_free=$(($counts))
 }
 
 # Returns 0 if fewer than 8 blocks or inodes are free. The limit is not 0, because a few files come and go. A

@@ -181,8 +181,8 @@ reasons:
     repaired: { ground: choice }
   SettingWithheld:
     title: A setting of the spec is not applied
-    meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../config-management.md#settings-that-would-cost-data).
-    remedy: Put the node's value into the spec. To accept the cost, change it back afterwards.
+    meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../config-management.md#settings-that-would-cost-data). Or its disk cannot take [an AOF](../config-management.md#the-aof).
+    remedy: Put the node's value into the spec. To accept the cost, change it back afterwards. For an AOF, free disk space or fix the cause in the Redis log.
     repaired:
       ground: choice
       detail: the controller applies the value once it costs nothing

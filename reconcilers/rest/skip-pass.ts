@@ -169,6 +169,8 @@ function isAtRest(situation: Situation, decision: Decision): boolean {
     isHealthy(spec, status) &&
     isIdle({ status, now, wall }) &&
     status.failedAttempt === undefined &&
+    // A first AOF may wait for disk space.
+    status.internal?.firstAofs === undefined &&
     // A key collapse (a sudden loss of keys) ends by the key count, which may change at rest without running
     // the planner.
     status.keyCollapse === undefined &&
@@ -227,7 +229,7 @@ const movingFields: Tolerance = new Map([
     'aofBytes',
     'unsavedChanges',
   ),
-  ...anyNumber('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
+  ...anyNumber('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'freeDataBytes', 'cpuSeconds', 'endedSeconds'),
   ...anyNumber('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
 ]);
 

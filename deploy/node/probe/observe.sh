@@ -19,6 +19,7 @@
 #   renew, read_lease (lease.sh)                  $until
 #   find_address (address.sh)                     $address
 #   find_free_space (disk.sh)                     $free, $low_disk, $full_run
+#   find_data_space (disk.sh)                     $data_free
 #   list_copies, look_at_copying (snapshots.sh)   $copies, $copy_line
 #   look_at_gates (units/gates.sh)                $gate_lines
 #   look_at_record (start/record.sh)              $start_line
@@ -159,6 +160,8 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
   uptime_now
   tell_leaving
   find_free_space
+  nth 1 $mains 0
+  [ "$word" = 0 ] || find_data_space "$word"
   unsent="${unsent}boot $boot
 uptime $up
 epoch $epoch_here
@@ -166,6 +169,6 @@ disk $free
 cpu $cpu
 lease $lease
 script $script_version
-${low_disk:+disk-low$newline}${full_run:+run-full$newline}${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
+${data_free:+data-disk $data_free$newline}${low_disk:+disk-low$newline}${full_run:+run-full$newline}${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
   unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

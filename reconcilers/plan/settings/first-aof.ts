@@ -37,7 +37,9 @@ const hasCompleteAof = (view: ServerView): boolean =>
 export const isAofUnfinished = (view: ServerView): boolean =>
   view.config.appendonly === 'yes' && !hasCompleteAof(view);
 
-/** True if the node's settings must be saved: with `no` before its first AOF begins, and with `yes` once it is complete. */
+/**
+ * True if the node's settings must be saved: with `no` before its first AOF begins, and with `yes` once it is complete.
+ */
 export function isAofUnsaved(group: Group, node: NodeFacts): boolean {
   if (!awaitsFirstAof(group.status, node.name)) return !group.spec.paused && lacksAof(group, node);
   return node.data !== undefined && hasCompleteAof(node.data);
@@ -83,14 +85,15 @@ const smallAofBytes = 64 * 1024 * 1024;
 /** An AOF doubles before it is rewritten to a new file. A disk that fills up makes Redis refuse writes. */
 const lacksRoom = ({ host, data }: NodeFacts): boolean =>
   host.state === 'answers' &&
-  (host.freeDiskBytes ?? Number.POSITIVE_INFINITY) < 3 * (data?.usedMemoryBytes ?? 0) + smallAofBytes;
+  (host.freeDataBytes ?? host.freeDiskBytes ?? Number.POSITIVE_INFINITY) <
+    3 * (data?.usedMemoryBytes ?? 0) + smallAofBytes;
 
 function diskObstacle(node: NodeFacts): Omit<Wording, 'fact'> | undefined {
   if (lacksRoom(node))
     return {
       why: 'An AOF needs free disk space of three times the memory in use, plus 64 MiB, and its host reports less.',
       step: `Free disk space on ${node.name}.`,
-      more: 'The controller then turns the AOF on. If Redis keeps its data on another disk, set appendonly there yourself, with CONFIG SET.',
+      more: 'The controller then turns the AOF on. To do without, set spec.redis.config.appendonly to "no".',
     };
   if (node.data?.diskFailing !== true) return undefined;
   return {

@@ -104,7 +104,7 @@ test('a first AOF that fails is turned off, reported, and tried again less and l
 });
 
 for (const [what, change, why] of [
-  ['is too small', { host: { freeDiskBytes: 50_000_000 } }, /Free disk space on b/],
+  ['is too small', { host: { freeDataBytes: 50_000_000 } }, /Free disk space on b/],
   ['fails its snapshots', { redis: { diskFailing: true } }, /last snapshot failed/],
 ] as const)
   test(`no AOF is begun on a disk that ${what}`, async () => {
