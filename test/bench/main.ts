@@ -33,6 +33,7 @@ import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
 import { type Fault, faults } from './scale/real/real-pairs.ts';
 import { benchScale } from './scale/scale.ts';
+import { benchAofCost } from './sizes/aof-cost.ts';
 import { type DataSet, shapes } from './sizes/data-set.ts';
 import { benchSizes, type Measure, measures } from './sizes/sizes.ts';
 import { benchStartup } from './startup.ts';
@@ -136,6 +137,14 @@ function program(): Command {
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: SizesFlags) =>
       print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest), flags),
+    );
+  bench
+    .command('aof')
+    .description("a crashed primary's return as the standby, with an AOF and with snapshots only")
+    .option('--megabytes <number>', 'how much data', positiveInteger, 1_000)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { megabytes: number; json?: boolean }) =>
+      print(await benchAofCost(flags.megabytes, contest), flags),
     );
   bench
     .command('distance')

@@ -33,7 +33,7 @@ interface Options {
   readonly only?: readonly Measure[];
 }
 
-const unit = 'redis-server.service';
+export const unit = 'redis-server.service';
 
 /** Small keys are measured at the largest size only. The ratios are those of that size, for the shape that does worse. */
 export async function benchSizes(
@@ -147,18 +147,24 @@ async function restore(stage: RedisStage, traffic: Traffic): Promise<number> {
 }
 
 /** The primary has a snapshot on disk, and more writes since than a backlog holds. */
-async function crash(stage: RedisStage, primary: RedisServer, standby: RedisServer): Promise<number> {
+export async function crash(
+  stage: RedisStage,
+  primary: RedisServer,
+  standby: RedisServer,
+  beforeKill?: () => void,
+): Promise<number> {
   await primary.call('BGSAVE');
   const isSaved = async () => (await primary.info('rdb_bgsave_in_progress')) === '0';
   await stage.until('the snapshot', isSaved, patiently);
   await writeDataSet(primary, { shape: 'values', megabytes: 3 });
   await primary.fill(1);
   await delay(2_000);
+  beforeKill?.();
   process.kill(Number(await primary.info('process_id')), 'SIGKILL');
   return secondsOf(() => untilProtected(stage, standby.name));
 }
 
-async function untilProtected(stage: RedisStage, primary: string): Promise<void> {
+export async function untilProtected(stage: RedisStage, primary: string): Promise<void> {
   await stage.untilStatus(
     `a standby that can take over from ${primary}`,
     (status) =>
