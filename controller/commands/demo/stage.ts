@@ -128,6 +128,7 @@ ${nodeNames.map(node).join('\n')}
       passwordFrom: { file: ${quoted(join(stage.folder, 'redis-password'))} }
     unit: ${redisUnit}
     config:
+      appendonly: "yes"
       maxmemory: 512mb
       repl-diskless-sync-delay: 0 # Redis waits 5 s before a full sync otherwise, for more replicas to come
   # May run only beside the primary, never on two nodes at once.

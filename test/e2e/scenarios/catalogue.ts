@@ -10,6 +10,7 @@ import * as drills from './cases/drills.ts';
 import { exposure } from './cases/exposure.ts';
 import * as failing from './cases/failing-fences.ts';
 import * as agents from './cases/fence-agents.ts';
+import { aofByUpgrade, crashDuringFirstAof } from './cases/first-aof.ts';
 import { followedRepository } from './cases/git.ts';
 import * as heartbeats from './cases/heartbeats.ts';
 import { heldPorts } from './cases/held-ports.ts';
@@ -147,6 +148,8 @@ export const catalogue: readonly Row[] = [
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
   [lifeCycle.removal, ...short],
+  [aofByUpgrade],
+  [crashDuringFirstAof],
   [upgrades.packageUpgrade],
   ...packagedReleases.map((release): Row => [upgrades.upgradeAndDowngrade(release)]),
   [upgrades.chartUpgrade],

@@ -26,6 +26,8 @@ export interface GroupOptions {
   readonly unit?: Readonly<Record<string, unknown>>;
   /** Clients find the primary at one address. Each host needs its unit. */
   readonly hasAddress?: boolean;
+  /** Absent: yes, as `setup` writes it. */
+  readonly appendonly?: 'no';
   /** The user on the nodes; root by default. */
   readonly user?: string;
 }
@@ -62,6 +64,7 @@ export function nodeSpec(name: string, options: GroupOptions): object {
 
 /** The group of the lab's hosts and bots. */
 export function groupDocument(lab: Lab, options: GroupOptions = {}): object {
+  const { appendonly = 'yes' } = options;
   return {
     apiVersion: 'understudy.dev/v1alpha1',
     kind: 'FailoverGroup',
@@ -72,7 +75,7 @@ export function groupDocument(lab: Lab, options: GroupOptions = {}): object {
       redis: {
         auth: { passwordFrom: { file: lab.passwordFile } },
         unit: redisUnit,
-        config: { maxmemory: '512mb', 'maxmemory-policy': 'allkeys-lru', save: '900 1' },
+        config: { maxmemory: '512mb', 'maxmemory-policy': 'allkeys-lru', save: '900 1', appendonly },
       },
       ssh: {
         privateKeyFrom: { file: lab.privateKeyFile },

@@ -90,6 +90,7 @@ async function start(stage: Stage, scenario: Scenario<Way>): Promise<void> {
   await scenario.before?.(stage);
   stage.startController();
   await stage.settled('ct100');
+  await stage.until('the AOFs are complete', ({ internal }) => internal?.firstAofs === undefined);
   await stage.said('FailoverReady', scenario.failoverReady ?? Reason.WouldSucceed);
   await stage.startWriters();
   await stage.traffic?.acked(50);

@@ -152,7 +152,7 @@ export const wrongClock: Scenario = {
 
 export const smallDisk = `set -e
 systemctl stop ${redisUnit}
-mount -t tmpfs -o size=64m,uid=$(id -u redis),gid=$(id -g redis),mode=750 tmpfs /var/lib/redis
+mount -t tmpfs -o size=128m,uid=$(id -u redis),gid=$(id -g redis),mode=750 tmpfs /var/lib/redis
 systemctl start ${redisUnit}`;
 
 async function saves(stage: Stage, isFine: boolean): Promise<void> {

@@ -96,10 +96,7 @@ export const faults: readonly Fault[] = [
     {
       what: `appendfsync no on ${node}`,
       subject: 'appendfsync',
-      plant: async (stage: Stage) => {
-        await stage.lab.redis(node, 'CONFIG', 'SET', 'appendonly', 'yes');
-        await stage.lab.redis(node, 'CONFIG', 'SET', 'appendfsync', 'no');
-      },
+      plant: (stage: Stage) => stage.lab.redis(node, 'CONFIG', 'SET', 'appendfsync', 'no'),
     },
     setting(node, 'auto-aof-rewrite-percentage', '0'),
   ]),

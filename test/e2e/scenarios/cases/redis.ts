@@ -103,6 +103,7 @@ const wipedAfterMs = 7_000;
 export const staleRestart: Scenario = {
   name: 'R12-stale-restart',
   about: 'Redis is killed and systemd brings it back at once with an old snapshot: the newer copy survives.',
+  group: { appendonly: 'no' },
   redisRestartsItself: true,
   run: async (stage) => {
     await stage.written(500);

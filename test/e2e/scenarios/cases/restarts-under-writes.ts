@@ -86,7 +86,7 @@ export const restartsUnderWrites = (persistence: 'rdb' | 'aof'): Scenario => ({
     'Either Redis crashes, and restarts cleanly, while keys expire: no warning, no false loss, and a snapshot only after a crash with AOF.',
   group: { user: 'understudy', failover: { stoppedGraceSeconds: 15 } },
   before: async (stage) => {
-    if (persistence === 'aof') stage.edit(['spec', 'redis', 'config', 'appendonly'], 'yes');
+    if (persistence === 'rdb') stage.edit(['spec', 'redis', 'config', 'appendonly'], 'no');
     await stage.install();
     for (const node of nodeNames) await stage.on(node, sessionWriter);
   },

@@ -49,7 +49,7 @@ export const oldConfigFiles: Scenario = {
     await onBoth(stage, `cmp ${config} /root/original.conf`);
     await onBoth(stage, `systemctl stop ${redisUnit}`);
     // Plain Redis would now copy the empty node.
-    await stage.on('ct100', 'rm /var/lib/redis/dump.rdb');
+    await stage.on('ct100', 'rm -r /var/lib/redis/dump.rdb /var/lib/redis/appendonlydir');
     await onBoth(stage, `cat /root/original.conf >${config} && systemctl start ${redisUnit}`);
     const keys = Number(await stage.lab.redis('ct101', 'DBSIZE'));
     assert.ok(keys > 0);

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { until } from '../../../support/redis/until.ts';
 import { ackedKeys, monotonicMs } from '../../lab/bot-log.ts';
 import { blocksOf, guide } from '../../lab/page-blocks.ts';
-import { nodeNames } from '../group-document.ts';
 import { missingKeys } from '../held-keys.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Site } from '../shipped/site.ts';
@@ -21,15 +20,6 @@ export async function takeOver(site: Site, node: string): Promise<string> {
   return block.script.trim();
 }
 
-async function switchAof(site: Site, isOn: boolean): Promise<void> {
-  await site.target.editSpec({ 'redis/config/appendonly': isOn ? 'yes' : 'no' });
-  for (const node of nodeNames)
-    await site.redisSays(
-      node,
-      `aof_enabled:${Number(isOn)}\r\naof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0`,
-    );
-}
-
 export const manualTakeOver: Scenario<'deb'> = {
   name: 'take-over',
   about:
@@ -38,7 +28,6 @@ export const manualTakeOver: Scenario<'deb'> = {
   async run(site, { primary, standby }) {
     const { lab, target } = site;
     assert.ok(target.powerOff && target.powerOn);
-    await switchAof(site, true);
     await site.settled(primary);
     await target.powerOff();
     await lab.kill(primary);
@@ -55,7 +44,6 @@ export const manualTakeOver: Scenario<'deb'> = {
       .records()
       .map((record) => ({ ...record, events: record.events.filter(({ atMs }) => atMs > sinceMs) }));
     assert.deepEqual(await missingKeys(lab, standby, ackedKeys(later)), []);
-    await switchAof(site, false);
     return { primary: standby, mayLose: 'uncounted' };
   },
 };
