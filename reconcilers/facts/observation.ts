@@ -345,6 +345,8 @@ export type HostView =
       readonly freeDiskBytes?: number;
       /** That disk is over 95% full, or out of inodes. Older node scripts do not report it. */
       readonly isDiskNearlyFull?: true;
+      /** The free space in the data folder of its Redis, measured within the last 30 s. */
+      readonly freeDataBytes?: number;
       /** Its /run has no block or no inode left. */
       readonly isRunFull?: true;
       /** The preserved snapshots on its disk, the newest first; undefined: it keeps no index of them (yet). */

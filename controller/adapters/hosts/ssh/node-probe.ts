@@ -35,6 +35,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   const uptime = parseNumber(byKey.get('uptime'), /^\d+(\.\d+)?$/);
   const epoch = parseNumber(byKey.get('epoch'), /^\d{1,15}$/);
   const disk = parseNumber(byKey.get('disk'), /^\d+$/);
+  const dataDisk = parseNumber(byKey.get('data-disk'), /^\d+$/);
   const cpu = parseNumber(byKey.get('cpu'), /^\d+$/);
   const endedAt = parseNumber(byKey.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
   const [, from, until] = /^(\d+\.\d+) (\d+\.\d+)$/.exec(byKey.get('refusal') ?? '') ?? [];
@@ -72,6 +73,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     uptime,
     epoch,
     ...(disk === undefined ? {} : { freeDiskBytes: disk }),
+    ...(dataDisk === undefined ? {} : { freeDataBytes: dataDisk }),
     ...(byKey.has('disk-low') && { isDiskNearlyFull: true }),
     ...(byKey.has('run-full') && { isRunFull: true }),
     ...parseCopies(lines, byKey),
