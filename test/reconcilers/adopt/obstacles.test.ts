@@ -171,13 +171,18 @@ test('the draft is a valid group with the program, whatever the settings hold', 
     nodes.map((node) => [node.name, node.redis.host]),
     Object.entries(at),
   );
-  assert.deepEqual(settings.config, { maxmemory: '512mb', save: '', 'maxmemory-policy': 'noeviction' });
+  assert.deepEqual(settings.config, {
+    maxmemory: '512mb',
+    save: '',
+    'maxmemory-policy': 'noeviction',
+    appendonly: 'yes',
+  });
 });
 
-test('the draft of setup copies no limit and no persistence setting', () => {
+test('the draft of setup copies no setting, and asks only for an AOF', () => {
   const hosts = onA({ settings: { maxmemory: '512mb', appendonly: 'no' } });
   const parsed = parseFailoverGroup(groupDraft('bots', hosts, schema), 'bots.yaml');
-  assert.deepEqual(parsed.ok && parsed.group.spec.redis.config, {});
+  assert.deepEqual(parsed.ok && parsed.group.spec.redis.config, { appendonly: 'yes' });
 });
 
 test('a program that runs on both machines stands in the draft as a comment', () => {

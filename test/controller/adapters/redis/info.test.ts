@@ -89,10 +89,11 @@ test('a server that reads its own data set is loading', () => {
 
 test('a failed save or a failed write to the append-only file is a failing disk', () => {
   for (const field of ['rdb_last_bgsave_status', 'aof_last_write_status']) {
-    const seen = view({ ...primary, [field]: 'err' });
+    const seen = view({ ...primary, aof_enabled: '1', [field]: 'err' });
     assert.ok(seen.state === 'answers' && seen.diskFailing, field);
   }
-  const sound = view(primary);
+  // Redis keeps that status after its AOF is turned off.
+  const sound = view({ ...primary, aof_enabled: '0', aof_last_write_status: 'err' });
   assert.ok(sound.state === 'answers' && !sound.diskFailing);
 });
 
