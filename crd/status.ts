@@ -180,7 +180,7 @@ const preservedSchema = recordOf('A preserved snapshot of diverged data', {
   ),
   bytes: bytes.describe('Size of the preserved snapshot'),
   epoch: epoch.describe('The epoch in which the snapshot was preserved'),
-  pruning: flag('The disk is short, so the host deletes this snapshot once it has preserved a new one'),
+  pruning: flag('Has no effect: a preserved snapshot is never deleted to make room'),
   comparison: comparisonSchema.optional(),
   precaution: flag('It holds the files of a node that crashed, and no write is known to be lost'),
   pendingUntil: time

@@ -56,18 +56,13 @@ export interface StartHook {
 export interface CopyCommand {
   readonly path: string;
   readonly epoch: number;
-  /** The replication ID and offset of the file's data. The host records both beside the copy. */
+  /**
+   * The replication ID and offset of the file's data. The host records both beside the copy. It deletes only the
+   * snapshots that the new one contains: those of its replication ID up to its offset.
+   */
   readonly replicationId: string;
   readonly offset: number;
-  /**
-   * The host deletes the snapshots that the new one contains: those of its replication ID up to its offset.
-   * Of the rest it keeps the newest `keep`, the new one included.
-   */
-  readonly keep: number;
 }
-
-/** A `keep` that deletes nothing. Released node scripts require a number. */
-export const keepAll = 1_000_000;
 
 export interface CopiedFile {
   readonly path: string;
@@ -178,7 +173,7 @@ export const hostReads = [
   'close',
 ] as const satisfies readonly (keyof HostPort)[];
 
-export interface PullCommand extends Pick<CopyCommand, 'epoch' | 'keep'> {
+export interface PullCommand extends Pick<CopyCommand, 'epoch'> {
   readonly runId: string;
   /** The node is a replica without a link, which refuses PSYNC. */
   readonly isDisconnected: boolean;

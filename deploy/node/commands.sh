@@ -109,7 +109,8 @@ main() {
         need number "$5" 'the offset'
       fi
       under "$1"
-      begin_copy "${1%%/*}" "$2" "$root$3" "$4" "$5"
+      # The number is ignored: any snapshot may be the only copy of a write.
+      begin_copy "${1%%/*}" "$root$3" "$4" "$5"
       # Other orders do not wait for it.
       exec 9>&-
       await_copy $tries

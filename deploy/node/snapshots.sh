@@ -2,7 +2,7 @@
 
 # A copy goes on when this script has ended: $run/copying says "running" and then how it went, $run/copy.lock is held
 # until then.
-begin_copy() { # EPOCH KEEP PATH HISTORY OFFSET
+begin_copy() { # EPOCH PATH HISTORY OFFSET
   local ended
   exec 8>"$run/copy.lock" || unknown "cannot lock $run"
   flock -n 8 || refuse HostBusy 'another copy is still being made'
@@ -41,10 +41,9 @@ await_copy() { # TRIES
 
 # The index of the copies, the newest first; "-" stands for a value that was unknown when the copy was made.
 # BYTES EPOCH HISTORY OFFSET TIME NAME
-index_copies() { # KEEP BYTES EPOCH HISTORY OFFSET TIME NAME: the last is new; $folder/surplus: what it replaces
-  local most history offset n entry epoch old
-  most=$1 history=$4 offset=$5 n=1
-  shift
+index_copies() { # BYTES EPOCH HISTORY OFFSET TIME NAME: the last is new; $folder/surplus: what it replaces
+  local history offset entry epoch old
+  history=$3 offset=$4
   printf '%s\n' "$*" >"$folder/index.new"
   : >"$folder/surplus"
   # By epoch before the clock, which may be wrong.
@@ -55,11 +54,10 @@ index_copies() { # KEEP BYTES EPOCH HISTORY OFFSET TIME NAME: the last is new; $
     }
     set -- $entry
     # The new snapshot contains those of its replication ID up to its offset.
-    if [ $n -ge "$most" ] || { [ "$3" != - ] && [ "$3" = "$history" ] && [ "$4" -le "$offset" ]; }; then
+    if [ "$3" != - ] && [ "$3" = "$history" ] && [ "$4" -le "$offset" ]; then
       echo "$old" >>"$folder/surplus"
       continue
     fi
-    n=$((n + 1))
     printf '%s\n' "$entry" >>"$folder/index.new"
   done
   durable "$folder/index.new" && mv "$folder/index.new" "$folder/index"
@@ -82,21 +80,21 @@ duplicate() { # FROM TO: shares the blocks where the file system can, and needs 
   }
   read_data -- "$1" "$2"
 }
-copy_aside() { # EPOCH KEEP PATH HISTORY OFFSET
+copy_aside() { # EPOCH PATH HISTORY OFFSET
   local folder size name k target old
-  [ -f "$3" ] || refuse PreserveImpossible "there is no file $3"
+  [ -f "$2" ] || refuse PreserveImpossible "there is no file $2"
   folder=$lib/preserved
   mkdir -p "$folder" || refuse PreserveImpossible "cannot make $folder"
   find "$folder" -name '*.part' -exec rm -f {} +
-  size=$(stat -c %s "$3")
+  size=$(stat -c %s "$2")
   name=$(date -u +%Y%m%dT%H%M%SZ)-epoch$1
   # Two within a second: the name of one that was replaced is not given again.
   k=$(find "$folder" -name "$name.rdb" -o -name "$name-*.rdb" | sed "s/.*$name-*//; s/.rdb\$//; s/^\$/1/" | sort -n | tail -n 1)
   target=$folder/$name${k:+-$((k + 1))}.rdb
   # Listed before it is there: a look passes over what is not.
   if ! {
-    duplicate "$3" "$target.part" && durable "$target.part" && size=$(stat -c %s "$target.part") &&
-      index_copies "$2" "$size" "$1" "$4" "$5" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "${target##*/}" &&
+    duplicate "$2" "$target.part" && durable "$target.part" && size=$(stat -c %s "$target.part") &&
+      index_copies "$size" "$1" "$3" "$4" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "${target##*/}" &&
       mv "$target.part" "$target" && durable "$folder"
   }; then
     rm -f "$target.part"

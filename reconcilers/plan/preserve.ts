@@ -11,7 +11,7 @@ import { say } from '../facts/advice.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView, SnapshotDisk } from '../facts/observation.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
+import { acceptDataOf, understudy } from '../facts/operator-command.ts';
 import { copyHolding, hasNoDataBeyond } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
@@ -25,7 +25,7 @@ import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isGivenUp, nodesInQuestion } from './snapshot-question.ts';
-import { maxCompression, pruningFor } from './snapshot-retention.ts';
+import { lacksRoom, wouldCrowdOutRedis } from './snapshot-room.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
@@ -49,12 +49,12 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
     return { finding: copying(group, node, primary), retryInMs: 200 };
   if (discardsData(group)) return undefined;
   const progress = progressOf(group, node, view);
-  const disk = diskFor(node);
-  const why = whyNoCopy(node, view, progress);
+  const noPlace = whyNoPlace(group, node, view);
+  const why = noPlace ?? whyFailed(progress);
   if (why !== undefined && isGivenUp(group, name, primary)) return undefined;
   const finding =
     why === undefined ? copying(group, node, primary) : notCopiedFinding(group, node, primary, why);
-  if (disk === undefined || lacksRoom(disk, view)) return { finding };
+  if (noPlace !== undefined) return { finding };
   const backoffMs = progress?.step === 'failed' ? retryAt(progress) - group.now : 0;
   if (backoffMs > 0) return { finding, retryInMs: backoffMs };
   const pauseLeftMs = (progress?.pausedUntil ?? pauseEnd(node, view)) - group.now;
@@ -62,10 +62,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
   if (step === undefined) return { finding, retryInMs: progress === undefined ? 1000 : 50 };
   // Extending the pause of writes does not change which data is being copied.
   const { runId, replicationId, offset } = step === 'hold' ? (progress ?? view) : view;
-  const action: Preserve = { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } };
-  const prune =
-    step === 'copy' || step === 'pull' ? pruningFor({ name, disk, view }, group.status) : undefined;
-  return { finding, action: prune === undefined ? action : { ...action, prune } };
+  return { finding, action: { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } } };
 }
 
 /**
@@ -120,7 +117,7 @@ function nextStep(
  */
 export const isUnlinked = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
-function whyNoCopy(node: NodeFacts, view: ServerView, progress: Preserving | undefined): Wording | undefined {
+function whyNoPlace(group: GroupFacts, node: NodeFacts, view: ServerView): Wording | undefined {
   const { name, host } = node;
   const disk = diskFor(node);
   if (disk === undefined)
@@ -130,19 +127,20 @@ function whyNoCopy(node: NodeFacts, view: ServerView, progress: Preserving | und
           why: `${hostProblem(name, host)}, so its data cannot be copied there.`,
           step: 'Bring that host back.',
         };
-  if (lacksRoom(disk, view))
-    return {
-      why: `${host.state === 'none' ? 'The disk with its snapshots' : "Its host's disk"} has no room for a copy.`,
-      step: 'Free space there (df -h), or dismiss its older snapshots.',
-    };
-  return progress === undefined || progress.failures === 0
-    ? undefined
-    : { why: `Copying it aside failed: ${progress.message}` };
+  // A running copy takes up space itself.
+  if (disk.copying?.state === 'running') return undefined;
+  const place = host.state === 'none' ? 'The disk with its snapshots' : "Its host's disk";
+  const step = say`Free space there (df -h), or dismiss older snapshots. To list them, run: ${understudy(group, 'backups')}`;
+  if (lacksRoom(disk, view)) return { why: `${place} has no room for a copy.`, step };
+  return wouldCrowdOutRedis(disk, view, host.state !== 'none')
+    ? { why: `${place} has no room for both another copy and the files of Redis.`, step }
+    : undefined;
 }
 
-function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerView): boolean {
-  return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / maxCompression;
-}
+const whyFailed = (progress: Preserving | undefined): Wording | undefined =>
+  progress === undefined || progress.failures === 0
+    ? undefined
+    : { why: `Copying it aside failed: ${progress.message}` };
 
 /** True if a replica of `to`, which is about to be promoted, has data that `to` lacks and would lose it by a resync. */
 export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts): boolean {

@@ -173,10 +173,6 @@ reasons:
     meaning: A preserved snapshot was deleted, because a comparison showed that the primary has all of its data.
     remedy: None.
     repaired: notAFault
-  SnapshotsDeleted:
-    meaning: A node's disk ran short, so its oldest preserved snapshots were deleted. The message names them.
-    remedy: Free disk space there or `understudy dismiss` other snapshots, or the next one deletes more.
-    repaired: { ground: over }
   StoppedByWatch:
     title: A watchdog stopped the programs
     meaning: A node's watchdog stopped its programs after losing contact with the controller and every replica.

@@ -9,7 +9,6 @@ import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
-import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -325,20 +324,4 @@ function lostText(record: TransitionRecord): string {
   const last =
     unreplicatedSeconds === undefined ? 'the last writes' : `up to ${unreplicatedSeconds} s of writes`;
   return `${known} (${last} may be missing)`;
-}
-
-/**
- * The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node.
- */
-export function prunedSnapshots(
-  { preserved: before = [] }: Status,
-  { preserved: after = [] }: Status,
-): readonly { readonly node: string; readonly message: string }[] {
-  const gone = before.filter((old) => old.pruning === true && !after.some((one) => isSameSnapshot(one, old)));
-  return [...Map.groupBy(gone, ({ node }) => node)].map(([node, snapshots]) => {
-    const names = snapshots.map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
-    const place = snapshots[0] === undefined ? node : placeOf(snapshots[0]);
-    const message = `The disk of ${place} ran short. To keep room there, the oldest preserved snapshots of ${node} were deleted, with any writes that only they had: ${names.join(', ')}.`;
-    return { node, message };
-  });
 }

@@ -47,7 +47,7 @@ export function eventsOf(before: Status, after: Status, context: EventContext): 
     ...firstPrimary(before, after),
     ...events(occurred.recount, occurred.watchStops, occurred.repairs, occurred.snapshots),
     ...redundantCopies(before, after),
-    ...events(occurred.pruned, occurred.drill, occurred.rollout, occurred.restore),
+    ...events(occurred.drill, occurred.rollout, occurred.restore),
     ...requestEvents(before, after),
     ...endedFindings(before, after),
     ...events(occurred.outage),

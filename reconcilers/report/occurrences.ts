@@ -31,7 +31,6 @@ import {
   drillDowntime,
   drillDowntimeLines,
   lossTexts,
-  prunedSnapshots,
   sentences,
 } from './change-lines.ts';
 import { formatBytes, formatTime } from './quantities.ts';
@@ -70,7 +69,6 @@ export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
     restore: endedRestore(before, after),
     recount: lossRecount(before, after),
     snapshots: newSnapshots(before, after),
-    pruned: prunedSnapshots(before, after).map(pruned),
     programs: [...restartNotices(before, after), ...exitNotices(before, after)].map((notice) => ({ notice })),
     repairs: freshRepairs(before, after).map(startedRepair),
     rollback: rollback(before, after),
@@ -313,17 +311,6 @@ function snapshotNotice(snapshot: PreservedSnapshot, found: string, { history }:
     title,
   };
 }
-
-const pruned = ({ node, message }: { readonly node: string; readonly message: string }): Occurrence => ({
-  event: done('warning', Reason.SnapshotsDeleted, message),
-  notice: {
-    kind: 'ActionNeeded',
-    subject: `snapshots-deleted-${node}`,
-    severity: 'warning',
-    title: `Preserved snapshots of ${node} were deleted`,
-    text: `${message} Free space there, or the next snapshot deletes more.`,
-  },
-});
 
 const logAdvice = ({ spec }: Target, node: string | undefined, unit: string): string =>
   unitLog({ spec: spec.nodes.find(({ name }) => name === node) }, unit).message;

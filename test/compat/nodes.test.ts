@@ -9,7 +9,6 @@ import { dismissSnapshots } from '../../controller/adapters/backup/dismiss-snaps
 import { installNode } from '../../controller/adapters/hosts/ssh/node-installation.ts';
 import { NodeScript } from '../../controller/adapters/hosts/ssh/node-script.ts';
 import type { SshHost } from '../../controller/adapters/hosts/ssh/ssh-host.ts';
-import { keepAll } from '../../controller/ports/host.ts';
 import { Secret } from '../../controller/ports/secret.ts';
 import type { HostView } from '../../reconcilers/facts/observation.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
@@ -132,8 +131,8 @@ for (const release of releases)
       const path = '/var/lib/redis/dump.rdb';
       await machine.stage.put(`root${path}`, 'newer data');
       const folder = join(machine.stage.root, 'var/lib/understudy', installation.group, 'preserved');
-      const epochsAfter = async (epoch: number, keep: number): Promise<number[]> => {
-        const copy = await host.copyAside({ path, epoch, replicationId: `id${epoch}`, offset: 20, keep });
+      const epochsAfter = async (epoch: number): Promise<number[]> => {
+        const copy = await host.copyAside({ path, epoch, replicationId: `id${epoch}`, offset: 20 });
         assert.ok(copy.kind === 'done', inspect(copy));
         await until('the end of the copy', async () => (await observe(host)).copying === undefined);
         const names = await readdir(folder);
@@ -142,9 +141,8 @@ for (const release of releases)
           .map(Number)
           .sort();
       };
-      for (const epoch of [5, 6]) await epochsAfter(epoch, keepAll);
-      assert.deepEqual(await epochsAfter(7, keepAll), [4, 5, 6, 7]);
-      assert.deepEqual(await epochsAfter(8, 3), [6, 7, 8]);
+      for (const epoch of [5, 6]) await epochsAfter(epoch);
+      assert.deepEqual(await epochsAfter(7), [4, 5, 6, 7]);
     });
 
     test('dismisses a snapshot, or says that node install must upgrade it first', async (context) => {

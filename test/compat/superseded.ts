@@ -5,6 +5,7 @@ export const superseded: Readonly<Record<string, string>> = {
   'flag understudy run --http default': '--http',
   'json plan .actions[](handOver).keepSubscribers': 'keepSubscribers',
   'json plan .actions[](moveAddress).keepSubscribers': 'keepSubscribers',
+  'json plan .actions[](preserve).prune': 'SnapshotsDeleted',
   'json plan .actions[](repoint).keepSubscribers': 'keepSubscribers',
   'json switchover (overtaken)': 'overtaken',
   'json switchover (putBack)': 'putBack',
@@ -12,6 +13,7 @@ export const superseded: Readonly<Record<string, string>> = {
   'reason ChangeWithdrawn': 'ChangeWithdrawn',
   'reason FollowsStranger': 'FollowsStranger',
   'reason PrimaryTakenUp': 'PrimaryTakenUp',
+  'reason SnapshotsDeleted': 'SnapshotsDeleted',
 };
 
 /** Reasons that c05b4ec declared and never reported. */

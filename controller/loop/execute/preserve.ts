@@ -6,7 +6,6 @@ import { isMovedByPings } from '../../../reconcilers/lineage/history.ts';
 import { isUnlinked } from '../../../reconcilers/plan/preserve.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import { keepAll } from '../../ports/host.ts';
 import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 
 type Preserve = EffectOf<'preserve'>;
@@ -82,14 +81,13 @@ async function copySavedFile({ node, action, epoch, position }: StepContext): Pr
   const { host, redis } = node;
   if (host === undefined) return noStorage(node);
   const { replicationId, offset } = position;
-  const { data, prune } = action;
+  const { data } = action;
   const isUnchanged = replicationId === data.replicationId && isMovedByPings(data.offset, offset, probeAgeMs);
   if (!isUnchanged)
     return refused(Reason.RoleChanged, `${node.name} took writes while its snapshot was written.`);
   const file = await redis.savedFile();
   if (file.kind !== 'done') return file;
-  const keep = prune?.keep ?? keepAll;
-  const copied = await host.copyAside({ path: file.value, epoch, replicationId, offset, keep });
+  const copied = await host.copyAside({ path: file.value, epoch, replicationId, offset });
   if (copied.kind !== 'done') return copied;
   return copied.value === 'underway'
     ? doneAt(position)
@@ -102,8 +100,7 @@ async function startPull(context: StepContext): Promise<Outcome> {
   await disconnectClientsOfPrimary(context);
   if (node.pulled === undefined) return noStorage(node);
   const isDisconnected = view.state === 'answers' && view.role === 'replica' && view.link !== 'up';
-  const keep = action.prune?.keep ?? keepAll;
-  const started = await node.pulled.pull({ epoch, keep, runId: action.data.runId, isDisconnected });
+  const started = await node.pulled.pull({ epoch, runId: action.data.runId, isDisconnected });
   return started.kind === 'done' ? doneAt(position) : started;
 }
 

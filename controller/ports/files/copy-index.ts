@@ -30,13 +30,12 @@ export function listedCopies(index: readonly HostCopy[]): {
   return { copies: index.toSpliced(newestListed, unlistedCopies), unlistedCopies };
 }
 
-/** Splits snapshots into kept and surplus. The new one replaces those that it contains; then the newest `keep` stay. */
+/** Splits snapshots into kept and surplus. The new one replaces only those that it contains. */
 export function splitByRetention(
   made: HostCopy,
   older: readonly HostCopy[],
-  keep: number,
 ): { kept: HostCopy[]; surplus: HostCopy[] } {
-  const others = older.filter((old) => old.replicationId !== made.replicationId || old.offset > made.offset);
-  const kept = [made, ...others].slice(0, Math.max(keep, 1));
-  return { kept, surplus: older.filter((old) => !kept.includes(old)) };
+  const isContained = (old: HostCopy): boolean =>
+    old.replicationId === made.replicationId && old.offset <= made.offset;
+  return { kept: [made, ...older.filter((old) => !isContained(old))], surplus: older.filter(isContained) };
 }

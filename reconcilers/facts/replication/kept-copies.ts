@@ -1,6 +1,5 @@
 /** Lists preserved snapshots ("copies"): RDB files of diverged data, saved before a full resync would overwrite it. */
 import type { PreservedSnapshot } from '../../../crd/status.ts';
-import { withFields } from '../../fields.ts';
 import { hasReached, type Position } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
@@ -98,8 +97,8 @@ export function copyHolding(
 }
 
 /**
- * A probe lists this many of a host's newest and oldest snapshots, and counts those in between. The oldest
- * are pruned first when disk space is short. deploy/node/snapshots.sh has the same numbers.
+ * A probe lists this many of a host's newest and oldest snapshots, and counts those in between.
+ * deploy/node/snapshots.sh has the same numbers.
  */
 export const newestListed = 40;
 export const oldestListed = 10;
@@ -115,6 +114,8 @@ export const keptId = ({ node, path }: Place): string =>
  */
 export const isDamagedFiles = ({ path }: Pick<Place, 'path'>): boolean => /^volume:.*-damaged$/.test(path);
 
+export const isOnPodVolume = ({ path }: Pick<Place, 'path'>): boolean => path.startsWith('volume:');
+
 /**
  * Names where a snapshot is stored, for messages. A prefix of the path, such as `backups:`, gives the kind of store.
  */
@@ -123,7 +124,7 @@ export function placeOf({
   path,
   onController,
 }: Place & Pick<PreservedSnapshot, 'onController'>): string {
-  if (onController !== true || path.startsWith('volume:')) return node;
+  if (onController !== true || isOnPodVolume({ path })) return node;
   if (path.startsWith('backups:')) return 'the backup target';
   return path.startsWith('database:') ? 'the database server' : "the controller's machine";
 }
@@ -161,24 +162,12 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
-  // A host without an index reports no deletions. A new snapshot implies that it deleted those marked `pruning`.
+  // A host without an index reports no deletions.
   const remaining =
     disk?.copies === undefined
-      ? own
-          .filter(({ pruning }) => pruning !== true || all.length === known.length)
-          .slice(0, newestListed + oldestListed)
+      ? own.slice(0, newestListed + oldestListed)
       : own.filter((snapshot) => found.some(({ path }) => path === snapshot.path));
-  return all.flatMap((snapshot) => {
-    if (!own.includes(snapshot)) return snapshot;
-    if (!remaining.includes(snapshot)) return [];
-    return mayPrune(folder) ? snapshot : withFields(snapshot, { pruning: undefined });
-  });
-}
-
-/** True if a copy that was planned for this folder may still finish, and then delete the snapshots marked `pruning`. */
-function mayPrune({ disk, node }: Folder): boolean {
-  if (disk?.copies === undefined) return true;
-  return disk.copying === undefined ? node.memory.preserving !== undefined : disk.copying.state === 'running';
+  return all.filter((snapshot) => !own.includes(snapshot) || remaining.includes(snapshot));
 }
 
 /** Inserts each snapshot that status lacks after the next newer one of its host, or first if there is none. */

@@ -436,11 +436,11 @@ export class ModelHostPort extends HostDouble {
     });
   }
 
-  override async copyAside({ keep, ...command }: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
+  override async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     const { world } = this.#between;
     const copy = { ...command, path: `${command.path}.${command.replicationId}.${command.offset}`, bytes: 1 };
     const outcome = await this.#mutate('copyAside', command.epoch, () => {
-      world.copyAside(this.#name, copy, keep);
+      world.copyAside(this.#name, copy);
       return done;
     });
     return outcome.kind === 'done' ? { kind: 'done', value: copy } : outcome;

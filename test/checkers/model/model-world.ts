@@ -329,12 +329,12 @@ export class ModelWorld {
   }
 
   /** The snapshot of a node goes to its host's disk, in place of older ones of that history. */
-  copyAside(name: string, copy: HostCopy, keep: number): void {
+  copyAside(name: string, copy: HostCopy): void {
     const host = this.host(name);
     const others = host.copies.filter(
       ({ replicationId, offset }) => replicationId !== copy.replicationId || offset > copy.offset,
     );
-    host.copies = [{ ...copy, log: this.get(name).snapshot.log }, ...others].slice(0, keep);
+    host.copies = [{ ...copy, log: this.get(name).snapshot.log }, ...others];
     const logs = this.hosts.flatMap(({ copies }) => copies.flatMap(({ log }) => log));
     this.preserved = [...new Set(logs)].sort((one, other) => one - other);
   }

@@ -66,17 +66,18 @@ test('a replica outside the spec that comes to a primary which is cut off alread
   assert.equal(ruleBrokenByStranger(-10_000), 'overlap');
 });
 
-test('a host that is told to keep too few snapshots fails the run when it deletes an only copy', () => {
-  const ruleBroken = (keep: number): string | undefined => {
+test('a host that is told a wrong replication ID fails the run when it deletes an only copy', () => {
+  const ruleBroken = (toldId?: string): string | undefined => {
     const { stage, judge } = judgedStage({ names: ['a', 'b'] });
-    for (const replicationId of ['one', 'two']) {
-      stage.server('b').snapshot = { ...emptyData(replicationId), offset: 500 };
-      stage.beginCopy(stage.machine('b'), { path: '/dump.rdb', epoch: 1, replicationId, offset: 500, keep });
+    for (const id of ['one', 'two']) {
+      stage.server('b').snapshot = { ...emptyData(id), offset: 500 };
+      const replicationId = toldId ?? id;
+      stage.beginCopy(stage.machine('b'), { path: '/dump.rdb', epoch: 1, replicationId, offset: 500 });
     }
     return judge.violation?.rule;
   };
-  assert.equal(ruleBroken(2), undefined);
-  assert.equal(ruleBroken(1), 'S3');
+  assert.equal(ruleBroken(), undefined);
+  assert.equal(ruleBroken('one'), 'S3');
 });
 
 test('an action in backoff fails the run, although the controller is quiet in between', () => {

@@ -48,7 +48,7 @@ export class SimSidecar implements PulledSnapshotsPort {
     return { ...(copies.length > 0 && { copies }), ...(this.#copying && { copying: this.#copying }) };
   }
 
-  async pull({ epoch, keep, runId }: PullCommand): Promise<Outcome> {
+  async pull({ epoch, runId }: PullCommand): Promise<Outcome> {
     if (this.#copying?.state === 'running') return refused('HostBusy', 'Another snapshot is being stored.');
     const { network, node, process } = this.#options;
     const { stage, time } = network;
@@ -66,7 +66,7 @@ export class SimSidecar implements PulledSnapshotsPort {
       if (this.#copying !== undefined) return;
       const path = `volume:/data/preserved/${Math.floor(time.now)}-epoch${epoch}-dump.rdb`;
       const position = { path, epoch, replicationId: data.segment.id, offset: reportedOffset(data) };
-      const copy = { data, order: { ...position, keep }, file: { ...position, bytes: data.offset } };
+      const copy = { data, order: position, file: { ...position, bytes: data.offset } };
       const deleted = keepCopy(machine, copy).map((old) => old.data);
       stage.watcher.preserved?.(node, data, deleted);
     });

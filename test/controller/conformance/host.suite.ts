@@ -389,7 +389,7 @@ function preserving(suite: Suite): void {
       ['third', 'b2'],
     ] as const) {
       const path = await stage.write(content);
-      copies.push((await kept(host, commandFor(path, { replicationId, keep: 2 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
     assert.deepEqual(left, ['other', undefined, undefined, 'third']);
@@ -406,28 +406,28 @@ function preserving(suite: Suite): void {
       ['b2', 500],
     ] as const) {
       const path = await stage.write(`${replicationId}@${offset}`);
-      copies.push((await kept(host, commandFor(path, { replicationId, offset, keep: 9 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId, offset }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
     assert.deepEqual(left, ['a1@100', 'a1@20', 'b2@500']);
   });
 
-  suite('of several histories the newest copies stay', async (stage) => {
+  suite('no snapshot of another replication ID is deleted', async (stage) => {
     const host = stage.host();
     const copies: string[] = [];
     for (const replicationId of ['a1', 'b2', 'c3']) {
       const path = await stage.write(replicationId);
-      copies.push((await kept(host, commandFor(path, { replicationId, keep: 2 }))).path);
+      copies.push((await kept(host, commandFor(path, { replicationId }))).path);
     }
     const left = await Promise.all(copies.map((copy) => stage.read(copy)));
-    assert.deepEqual(left, [undefined, 'b2', 'c3']);
+    assert.deepEqual(left, ['a1', 'b2', 'c3']);
   });
 
   suite('a snapshot can be removed, also twice, and no other file can', async (stage) => {
     const host = stage.host();
     const path = await stage.write('data');
-    const first = await kept(host, commandFor(path, { replicationId: 'a1', keep: 9 }));
-    const second = await kept(host, commandFor(path, { replicationId: 'b2', keep: 9 }));
+    const first = await kept(host, commandFor(path, { replicationId: 'a1' }));
+    const second = await kept(host, commandFor(path, { replicationId: 'b2' }));
     for (const _time of [1, 2]) assert.deepEqual(await host.removeCopy?.(first.path), { kind: 'done' });
     for (const other of [path, second.path.replace(/[^/]+$/, 'index')])
       refusedWith((await host.removeCopy?.(other)) ?? { kind: 'absent' }, 'NoSuchCopy');
@@ -450,7 +450,6 @@ const commandFor = (path: string, command: Partial<CopyCommand> = {}): CopyComma
   epoch: 1,
   replicationId: 'a1',
   offset: 1,
-  keep: 1,
   ...command,
 });
 

@@ -44,7 +44,7 @@ onShells('copy', (stage) => {
     assert.equal((await copies()).length, 3);
   });
 
-  it('keeps the newest by epoch, whatever the clock says, and always the one just made', async () => {
+  it('deletes no older one, whatever number the command has, and lists them by epoch', async () => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     const names = [
       '20990101T000000Z-epoch2.rdb',
@@ -54,10 +54,12 @@ onShells('copy', (stage) => {
     for (const name of names) await stage().put(`${folder}/${name}`, name);
     const later = new Date('2099-01-01');
     for (const name of names) await utimes(join(stage().folder, folder, name), later, later);
-    const made = await copy(stage(), 10, 2);
-    assert.deepEqual(await copies(), [names[1], made.split('/').at(-1)].toSorted());
-    const another = await copy(stage(), 11, 1);
-    assert.deepEqual(await copies(), [another.split('/').at(-1)]);
+    const made = (await copy(stage(), 10, 1)).split('/').at(-1);
+    const listed = (await probe(stage())).matchAll(/^copy .*\/(\S+)$/gm);
+    assert.deepEqual(
+      [...listed].map(([, name]) => name),
+      [made, names[1], names[2], names[0]],
+    );
   });
 
   it('takes away what an aborted copy left', async () => {

@@ -190,7 +190,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 
   async #save({ folder }: SnapshotPlace, store: FileStore, command: PullCommand): Promise<void> {
-    const [{ epoch, keep }, { signal }] = [command, this.#closed];
+    const [{ epoch }, { signal }] = [command, this.#closed];
     const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
     const snapshot = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
     const { open } = this.#options;
@@ -209,7 +209,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (rank > dateIn(name)) await store.write(`${name}_rank_${rank}`, oneChunk('\n'));
     await store.write(labelOf(snapshot), oneChunk('\n'));
     const older = this.#copies.filter(({ path }) => path !== snapshot.path);
-    for (const { path } of splitByRetention(snapshot, older, keep).surplus)
+    for (const { path } of splitByRetention(snapshot, older).surplus)
       if (dirname(path) === folder) await removeFrom(store, path);
   }
 }

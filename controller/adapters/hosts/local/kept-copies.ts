@@ -16,7 +16,7 @@ import { HostFault } from './host-fault.ts';
 const foregroundMs = 1_000;
 
 export type Position = Pick<CopyCommand, 'replicationId' | 'offset'>;
-type CopyOptions = Pick<CopyCommand, 'epoch' | 'keep'>;
+type CopyOptions = Pick<CopyCommand, 'epoch'>;
 
 interface Source {
   /** Names the snapshot, and appears in messages. */
@@ -94,7 +94,7 @@ function entriesOnDisk(index: readonly HostCopy[], folder: string): HostCopy[] {
   return index.filter(({ path }) => names.has(basename(path)));
 }
 
-async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: Source): Promise<CopiedFile> {
+async function copyInto(folder: string, { epoch }: CopyOptions, source: Source): Promise<CopiedFile> {
   const time = new Date(Date.now()).toISOString();
   const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source.path)}`);
   const partial = join(folder, `.partial-${randomUUID()}`);
@@ -107,7 +107,7 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
     await flushPath(partial);
     const bytes = await sizeOf(partial);
     const snapshot = { path, bytes, epoch, replicationId, offset, time };
-    const { kept, surplus } = splitByRetention(snapshot, await copiesIn(folder), keep);
+    const { kept, surplus } = splitByRetention(snapshot, await copiesIn(folder));
     // The index comes first: a probe ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);

@@ -124,10 +124,11 @@ export class SshHost implements Required<HostPort> {
   }
 
   async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
-    const { path, epoch, keep, replicationId, offset } = command;
+    const { path, epoch, replicationId, offset } = command;
     if (!isPlainPath(path))
       return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
-    const args = [String(Math.max(keep, 1)), path];
+    // The protocol has a number of snapshots to keep. This one makes no node script delete any.
+    const args = ['1000000', path];
     const firstTry = await this.#runWithEpoch('copy', epoch, [...args, replicationId, String(offset)]);
     // An older script accepts no replication ID or offset, and answers only when the copy is complete.
     const reply = isFromOldScript(firstTry)

@@ -73,6 +73,8 @@ export async function pruneTemporaryState(): Promise<void> {
   const root = dirname(defaultStateDir('/'));
   const prune = async (dir: string): Promise<void> => {
     if (Date.now() - (await stat(dir)).mtimeMs < temporaryStateMs) return;
+    // A preserved snapshot may be the only copy of a write.
+    if ((await readdir(dir, { recursive: true })).some((name) => name.endsWith('.rdb'))) return;
     const folder = await readFile(join(dir, labelFile), 'utf8');
     if (folder.startsWith(`${tmpdir()}/`) && !existsSync(folder)) await rm(dir, { recursive: true });
   };

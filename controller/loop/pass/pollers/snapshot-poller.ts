@@ -125,8 +125,7 @@ export class SnapshotPoller implements Poller {
     if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
     const basis = this.#basisOf(group, view);
     for (const snapshot of status.preserved ?? []) {
-      if (!needsComparison(snapshot, this.#restoredAt(group), group.wall) || snapshot.pruning === true)
-        continue;
+      if (!needsComparison(snapshot, this.#restoredAt(group), group.wall)) continue;
       if (!isAvailable(snapshot, view, seen)) continue;
       const of = this.#attemptsOf(snapshot);
       if (this.#running !== undefined || this.#lifetime.clock.now() < of.dueAt) continue;

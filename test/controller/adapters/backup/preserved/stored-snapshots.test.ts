@@ -105,8 +105,8 @@ function snapshotsAt(
   return new StoredSnapshots({ places: [place], recorded, open, isPolling: false });
 }
 
-async function pulled(snapshots: StoredSnapshots, runId: string, keep = 10) {
-  await snapshots.pull({ epoch: 3, keep, runId, isDisconnected: false });
+async function pulled(snapshots: StoredSnapshots, runId: string) {
+  await snapshots.pull({ epoch: 3, runId, isDisconnected: false });
   await until('the end of the pull', async () => snapshots.view().copying?.state !== 'running');
   return snapshots.view();
 }
@@ -134,14 +134,11 @@ for (const [name, create] of Object.entries({
 
   test(`in ${name} a broken pull counts for nothing, and only a whole one replaces older snapshots`, async (t) => {
     const snapshots = snapshotsAt(await create(t));
-    const histories = async (runId: string, keep?: number) =>
-      (await pulled(snapshots, runId, keep)).copies?.map(({ replicationId }) => replicationId?.[0]).join('');
-    assert.deepEqual([await histories('1'), await histories('broken', 1)], ['1', '1']);
+    const histories = async (runId: string) =>
+      (await pulled(snapshots, runId)).copies?.map(({ replicationId }) => replicationId?.[0]).join('');
+    assert.deepEqual([await histories('1'), await histories('broken')], ['1', '1']);
     assert.match(snapshots.view().copying?.message ?? '', /connection was closed/);
-    assert.deepEqual(
-      [await histories('2'), await histories('2'), await histories('3', 2)],
-      ['21', '21', '32'],
-    );
+    assert.deepEqual([await histories('2'), await histories('2'), await histories('3')], ['21', '21', '321']);
   });
 }
 

@@ -303,7 +303,6 @@ test('half a copy is never left where copies are kept', async (context) => {
     epoch: 1,
     replicationId: 'a',
     offset: 1,
-    keep: 1,
   });
   assert.equal(reply.kind === 'refused' && reply.reason, 'PreserveImpossible');
   assert.deepEqual(await readdir(join(stage.directory, 'preserved')), []);

@@ -16,7 +16,7 @@ async function storeOf(t: TestContext, content: () => AsyncIterable<Buffer>, res
   return { store, options, ended, folder: join(stateDir, '.preserved/g/b') };
 }
 
-const command = { epoch: 4, keep: 9, runId: 'r', isDisconnected: false };
+const command = { epoch: 4, runId: 'r', isDisconnected: false };
 
 const someData = async function* () {
   yield Buffer.from('data');
@@ -66,16 +66,16 @@ test('a store that found no snapshot lists the one that it pulls later', async (
   assert.equal((await ended()).copies?.length, 1);
 });
 
-test('a pull deletes the oldest snapshots beyond the number to keep', async (t) => {
+test('a pull deletes no snapshot of another replication ID', async (t) => {
   const { options, folder } = await storeOf(t, someData);
   for (const epoch of [1, 2, 3]) {
     const open = async () => ({ replicationId: `id${epoch}`, offset: 1, content: someData() });
     const store = new PulledSnapshots({ ...options, open });
-    await store.pull({ ...command, epoch, keep: 2 });
+    await store.pull({ ...command, epoch });
     await until('the end of the pull', async () => store.view().copying === undefined);
   }
   const epochs = (await readdir(folder)).flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? []);
-  assert.deepEqual(epochs.sort(), ['2', '3']);
+  assert.deepEqual(epochs.sort(), ['1', '2', '3']);
 });
 
 test('closing the store abandons its pull', async (t) => {

@@ -113,7 +113,7 @@ test('the script that is sent along starts, stops, copies and tells', async (con
   assert.deepEqual(await host.stopUnits(['bot.service', 'nowhere.service'], 5), { kind: 'done' });
   await writeFile(join(root, 'dump.rdb'), 'kept');
   const data = { replicationId: 'a1b2', offset: 17 };
-  const copy = await host.copyAside({ path: '/dump.rdb', epoch: 5, ...data, keep: 2 });
+  const copy = await host.copyAside({ path: '/dump.rdb', epoch: 5, ...data });
   assert.ok(copy.kind === 'done' && copy.value !== 'underway', inspect(copy));
   assert.equal(copy.value.bytes, 4);
   assert.equal(await readFile(join(root, copy.value.path), 'utf8'), 'kept');

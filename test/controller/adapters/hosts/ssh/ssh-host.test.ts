@@ -72,10 +72,7 @@ test('words that are no names of units, and no epochs, never get to a host', asy
   for (const epoch of [-1, 1.5, Number.NaN, 1e15])
     assert.equal((await host.stopUnits(['bot.service'], epoch)).kind, 'refused');
   for (const path of ['relative', '/a/../b', '/a b', '/a;b'])
-    assert.equal(
-      (await host.copyAside({ path, epoch: 1, replicationId: 'a', offset: 1, keep: 1 })).kind,
-      'refused',
-    );
+    assert.equal((await host.copyAside({ path, epoch: 1, replicationId: 'a', offset: 1 })).kind, 'refused');
   assert.equal(server.attempts, 0);
 });
 
@@ -524,7 +521,7 @@ test('an older script, which makes a copy while it is waited for, still makes on
       : 'refused InvalidArgument copy needs an epoch, a number and a path';
   });
   const host = hostAt(context, (await startServer(context, { answer })).login());
-  const command = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1', offset: 1, keep: 3 };
+  const command = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1', offset: 1 };
   assert.deepEqual(await host.copyAside(command), {
     kind: 'done',
     value: { path: '/var/lib/understudy/quantshift/preserved/1.rdb', bytes: 9 },
