@@ -33,12 +33,6 @@ export const hostCommands = {
 
 export type HostCommand = keyof typeof hostCommands;
 
-/** The host keeps its newest `keep` snapshots, the new one included, and so deletes those at `paths`. */
-export interface Pruning {
-  readonly keep: number;
-  readonly paths: readonly string[];
-}
-
 /**
  * Writes status before anything irreversible happens: after a crash, the record is all that the next controller knows.
  */
@@ -221,8 +215,6 @@ export type Effect =
       readonly step: 'hold' | 'save' | 'copy' | 'pull';
       /** The node's position at the last probe. */
       readonly data: { readonly runId: string; readonly replicationId: string; readonly offset: number };
-      /** Old snapshots to delete. Set only for `copy` and `pull`, and only if disk space is short. */
-      readonly prune?: Pruning;
     }
   | {
       readonly kind: 'applyConfig';

@@ -142,10 +142,10 @@ reasons:
   PreserveImpossible:
     waitsFor: person
     meaning: A snapshot of diverged data cannot be preserved, so the node cannot become a replica.
-    remedy: Fix the cause in the message, such as a full disk. To discard that data, run `understudy accept-data-of PRIMARY`.
+    remedy: Fix the cause in the message, such as a full disk, where `understudy dismiss` deletes older snapshots. To discard that data, run `understudy accept-data-of PRIMARY`.
     advice: judgement
     repaired:
-      partly: retries, and deletes older preserved snapshots if the disk is short
+      partly: retries
       left: freeing space, or discarding the data
       ground: choice
   SettingRefused:

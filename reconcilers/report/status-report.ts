@@ -39,7 +39,6 @@ import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
 import type { QuestionInput } from '../plan/snapshot-question.ts';
-import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import { whyUnverified } from '../primary/stale-primary.ts';
 import { Reason } from '../reasons.ts';
 import { endedCommands, expiredOverrides } from '../requests/expired-overrides.ts';
@@ -94,7 +93,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Questi
       demoting,
       stoppedRedis: stoppedRedis(group, plan.actions),
       configNotSaved: unsavedNodes(group, plan.actions),
-      preserved: withPruningMarks(comparedSnapshots(group), plan.actions),
+      preserved: comparedSnapshots(group),
       expiredOverrides: [
         ...expiredOverrides(asked, group.nodes, newStatus, { asksForData, isAtWork }),
         ...endedCommands(group),

@@ -105,17 +105,16 @@ export function actionText(action: Action): string {
   }
 }
 
-function preserveText({ node, step, prune }: Extract<Action, { kind: 'preserve' }>): string {
-  const pruning = prune === undefined ? '' : ` The disk is short, so delete ${prune.paths.join(', ')}.`;
+function preserveText({ node, step }: Extract<Action, { kind: 'preserve' }>): string {
   switch (step) {
     case 'hold':
       return `Keep writes on ${node} paused while its data is copied.`;
     case 'save':
       return `Pause writes on ${node} and save its data, so that a copy can be kept.`;
     case 'copy':
-      return `Keep a copy of ${node}'s saved data on its host.${pruning}`;
+      return `Keep a copy of ${node}'s saved data on its host.`;
     case 'pull':
-      return `Pause writes on ${node} and preserve its data in the controller's state directory.${pruning}`;
+      return `Pause writes on ${node} and preserve its data in the controller's state directory.`;
   }
 }
 

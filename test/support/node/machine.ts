@@ -122,9 +122,9 @@ export const startsUnits = ({ powered, shutdown }: Machine): boolean => powered 
 
 /** Returns the snapshots that the node deletes. Like a real host, it goes by the command and not by their content. */
 export function keepCopy(machine: Machine, copy: Copy): Copy[] {
-  const { replicationId, offset, keep } = copy.order;
+  const { replicationId, offset } = copy.order;
   const older = machine.copies;
   const others = older.filter(({ order }) => order.replicationId !== replicationId || order.offset > offset);
-  machine.copies = [copy, ...others].slice(0, keep);
+  machine.copies = [copy, ...others];
   return older.filter((old) => !machine.copies.includes(old));
 }
