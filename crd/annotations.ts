@@ -28,6 +28,8 @@ export const retryLoginsAnnotation = 'understudy.dev/retry-logins';
 export const holdAnnotation = 'understudy.dev/hold';
 /** `"<node>, <node> until <time>"`: nodes that an operator wants to switch off. */
 export const drainAnnotation = 'understudy.dev/drain';
+/** `"<time>"`: an operator paused the group then. It stays paused until this is removed, whatever the spec says. */
+export const pauseAnnotation = 'understudy.dev/pause';
 /** `"<kind> <time>"`: a drill that an operator asks for. */
 export const drillAnnotation = 'understudy.dev/drill';
 /** `"<time>"`: a request to restart the warm programs, one node at a time. */
@@ -116,6 +118,7 @@ const checks: Readonly<Record<string, Check>> = {
   [keysRestoredAnnotation]: requestCheck(parseTime),
   [forceAnnotation]: requestCheck(parseTime),
   [retryLoginsAnnotation]: requestCheck(parseTime),
+  [pauseAnnotation]: requestCheck(parseTime),
   [holdAnnotation]: (value) => parseHolds(value).problems[0],
   [drainAnnotation]: (value, nodes) => {
     const { names, problems } = parseDrains(value);

@@ -3,6 +3,7 @@ import type { FailoverGroup, FailoverGroupSpec, NodeSpec } from '../../crd/failo
 import { nodeSpec } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isSame } from './is-same.ts';
+import { withRequestedPause } from './requested-pause.ts';
 import type { Situation } from './situation.ts';
 
 /** A node of the effective spec: `spec.nodes`, plus the removed nodes that the group still needs. */
@@ -46,12 +47,12 @@ export function withMembers({ spec, status }: SpecAndStatus, previous?: Failover
   };
 }
 
-/** Applies `withMembers` to a stored group. Unchanged parts keep their object identity. */
+/** Applies a requested pause and `withMembers` to a stored group. Unchanged parts keep their object identity. */
 export function groupInForce<T extends { readonly group: FailoverGroup; readonly status: Status }>(
   stored: T,
   previous?: FailoverGroupSpec,
 ): T {
-  const { group } = stored;
+  const group = withRequestedPause(stored.group);
   const { spec, status } = withMembers({ spec: group.spec, status: stored.status }, previous);
   return { ...stored, group: spec === group.spec ? group : { ...group, spec }, status };
 }

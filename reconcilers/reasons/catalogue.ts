@@ -204,7 +204,6 @@ export const catalogue = {
   "DataPreserved": {"title":"Diverged data was preserved","advice":"judgement"},
   "RepairStarted": {},
   "SnapshotRedundant": {},
-  "SnapshotsDeleted": {},
   "StoppedByWatch": {"title":"A watchdog stopped the programs"},
   "SpecInvalid": {"waitsFor":"person"},
   "Unconnected": {},

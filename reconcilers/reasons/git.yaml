@@ -36,7 +36,7 @@ reasons:
     repaired: { ground: choice }
   DiffersFromGit:
     severity: info
-    meaning: "`switchover`, `pause` or `resume` has set a field to another value than Git has. It holds until a commit changes that field."
+    meaning: "`switchover`, `pause` or `resume` has set a field to another value than Git has. A pause holds until `resume`, and the others until a commit changes that field."
     remedy: Commit the value, or undo it with the command in the message.
     advice: judgement
     repaired: { ground: choice }

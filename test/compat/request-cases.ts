@@ -3,6 +3,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { formatMark } from '../../controller/adapters/redis/membership/group-mark.ts';
 import { overridesOf } from '../../controller/loop/pass/overrides.ts';
 import { forceAnnotation, keysRestoredAnnotation } from '../../crd/annotations.ts';
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { lastRestoreAt } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
 import type { StageOptions } from '../controller/commands/cli/group-stage.ts';
@@ -63,6 +64,11 @@ export const requestCases: Readonly<Record<string, RequestCase>> = {
           heldUnits?.[0]?.until !== undefined &&
           nodes.every(({ units }) => units?.[0]?.state === 'stopped'),
       ),
+  },
+  pause: {
+    sentence: 'a pause is in force',
+    commands: ['pause'],
+    check: (group) => group.until('the pause', (status) => isTrue(status, 'Paused')),
   },
   force: {
     sentence: 'the time of --force is understood',

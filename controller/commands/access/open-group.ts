@@ -1,9 +1,11 @@
-import type {
-  GroupAccess,
-  GroupChoice,
-  KubeChoice,
-  ListedDocument,
-  Listing,
+import { withRequestedPause } from '../../../reconcilers/facts/requested-pause.ts';
+import {
+  type GroupAccess,
+  type GroupChoice,
+  type KubeChoice,
+  type ListedDocument,
+  type Listing,
+  withMethods,
 } from '../../ports/group-access.ts';
 import { whileOpen } from '../../ports/while-open.ts';
 import { databaseOf } from './database/choose-database.ts';
@@ -12,7 +14,14 @@ import { withFreezeCheck } from './frozen-controller.ts';
 
 /** Opens the chosen group in its store: file, database or cluster. The caller closes it. Throws UnderstudyError. */
 export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
-  openAdapter(choice).then(withFreezeCheck);
+  openAdapter(choice).then(withPauseInForce).then(withFreezeCheck);
+
+/** Lets commands see a requested pause in `spec.paused`, as the controller does. */
+const withPauseInForce = (access: GroupAccess): GroupAccess =>
+  withMethods(access, {
+    group: withRequestedPause(access.group),
+    read: () => access.read().then(withRequestedPause),
+  });
 
 /** Opens the adapter for the chosen store. No other file makes that choice. */
 async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {

@@ -3,6 +3,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { keptEdits } from '../../../crd/git-source.ts';
 import { valueAt } from '../../../crd/partial-check.ts';
 import { readYaml } from '../../../crd/yaml/yaml-source.ts';
+import { withRequestedPause } from '../../../reconcilers/facts/requested-pause.ts';
 import { GroupNames } from '../../adapters/stores/file/group-names.ts';
 import { groupFilesIn, isLink, readGroupText } from '../../adapters/stores/file/group-text.ts';
 import { mergeStoredRequests } from '../../adapters/stores/file/request-files.ts';
@@ -78,7 +79,13 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
 }
 
 /** The proposed group as if stored, with the requests and CLI edits that would survive. Throws UnderstudyError. */
-export async function asIfStored(
+export const asIfStored = (
+  choice: GroupChoice,
+  access: GroupAccess,
+  proposed: ProposedGroup,
+): Promise<FailoverGroup> => withSurvivingRequests(choice, access, proposed).then(withRequestedPause);
+
+async function withSurvivingRequests(
   choice: GroupChoice,
   access: GroupAccess,
   proposed: ProposedGroup,

@@ -15,6 +15,7 @@ import {
   whyRefused,
   withRequest,
 } from '../operations/move-request.ts';
+import { setPaused } from '../operations/set-paused.ts';
 
 /** Implements the web UI's plan, switchover and pause, through the same interface as the commands. */
 export function pageRequests(
@@ -50,7 +51,7 @@ export function pageRequests(
       await usingGroup(choiceOf(view.document), (access) => submitMove(access, request));
     },
     pause: async (key, isPaused) => {
-      await usingGroup(choiceOf(viewOf(key).document), (access) => access.editSpec({ paused: isPaused }));
+      await usingGroup(choiceOf(viewOf(key).document), (access) => setPaused(access, isPaused));
     },
   };
 }

@@ -135,7 +135,10 @@ function driftFindings(stored: StoredGroup, origin: Origin): Finding[] {
       reason: Reason.DiffersFromGit,
       subject: `git/${field}`,
       fact: `spec.${field} is ${String(stored.group.spec[field])} by a command, but ${String(committed[field])} in Git.`,
-      why: 'That holds until a commit changes the field.',
+      why:
+        field === 'paused' && !committed.paused
+          ? 'No commit ends this pause.'
+          : 'That holds until a commit changes the field.',
       step: say`To return to Git's value, run: ${understudy(stored, ...undo[field])}`,
     }),
   );

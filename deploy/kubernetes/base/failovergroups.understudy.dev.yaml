@@ -2673,7 +2673,7 @@ spec:
                         format: int64
                         minimum: 0
                       pruning:
-                        description: The disk is short, so the host deletes this snapshot once it has preserved a new one
+                        description: "Has no effect: a preserved snapshot is never deleted to make room"
                         type: boolean
                       comparison:
                         description: How the snapshot differed from the primary when the controller compared them

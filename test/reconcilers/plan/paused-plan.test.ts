@@ -1,7 +1,8 @@
-// Which restarted primary a paused group opens to writes. With the start hook, a primary starts closed.
+// What a paused group does, and which restarted primary it opens. With the start hook, a primary starts closed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { pauseAnnotation } from '../../../crd/annotations.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -95,3 +96,15 @@ for (const isStandbyUp of [true, false])
     await runLoop(group, 2);
     assert.ok(isOpen(group, 'a'));
   });
+
+test('a pause by command outlasts a sync of the spec, and ends with its annotation', async () => {
+  const group = await pausedGroup();
+  group.annotations = { [pauseAnnotation]: '2030-01-01T18:00:00Z' };
+  group.edit({ paused: false });
+  stop(group, 'a');
+  await staysClosed(group, 'b', 30);
+  assert.equal(group.condition('Paused')?.status, 'True');
+  group.annotations = {};
+  await runLoop(group, 30);
+  assert.ok(isOpen(group, 'b'));
+});

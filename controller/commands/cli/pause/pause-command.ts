@@ -2,6 +2,7 @@ import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { followStatus } from '../../operations/follow-status.ts';
+import { setPaused } from '../../operations/set-paused.ts';
 import { type CommandOutcome, done, timedOut } from '../outcome.ts';
 import { shouldWait, type WaitFlags } from '../program-frame.ts';
 import { requestedOutcome, warnOfSyncAndEdit } from '../spec-edit.ts';
@@ -10,20 +11,22 @@ import type { Terminal } from '../terminal.ts';
 const stoppedControllerNote =
   'You may stop the controller. If the primary then restarts, its replicas may have to wait for a controller before they resync.';
 
-/** Sets spec.paused and waits until the controller has read it. */
+/** Pauses or resumes the group, and waits until the controller has read it. */
 export function pauseCommand(
   terminal: Terminal,
   access: GroupAccess,
   paused: boolean,
   options: WaitFlags,
 ): Promise<CommandOutcome> {
-  return warnOfSyncAndEdit(terminal, access, { paused }, async () => {
-    await access.editSpec({ paused });
+  const apply = async (): Promise<CommandOutcome> => {
+    await setPaused(access, paused);
     if (!shouldWait(options)) return requestedOutcome(access, { kind: 'paused', paused });
     return (await access.isControllerRunning())
       ? awaitRead(access, paused, options.timeout)
       : noController(access, paused);
-  });
+  };
+  // No sync ends a pause, but one can bring back the `paused: true` of a commit.
+  return paused ? apply() : warnOfSyncAndEdit(terminal, access, { paused }, apply);
 }
 
 async function awaitRead(access: GroupAccess, paused: boolean, seconds: number): Promise<CommandOutcome> {
@@ -35,7 +38,7 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
     return isRead && !(paused && isTrue(status, 'ResyncGuarded')) ? true : undefined;
   });
   if (read === 'timeout' && (await access.read().catch(() => undefined))?.spec.paused === !paused) {
-    const text = `Another edit or a sync has set spec.paused back to ${!paused} in ${access.location}.`;
+    const text = `Another command, an edit or a sync has ${paused ? 'resumed' : 'paused'} the group again in ${access.location}.`;
     return timedOut(text, { outcome: read, paused });
   }
   if (read !== true) {

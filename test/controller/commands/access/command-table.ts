@@ -39,14 +39,6 @@ async function redis(group: SyncedGroup, command: string, ...args: string[]): Pr
   return client.call(command, ...args).finally(() => client.disconnect());
 }
 
-const pauseRow =
-  (name: string, paused: boolean): Row =>
-  async (group) => {
-    const result = await group.committing({ paused }, () => run(group, `${name} --wait --timeout 60`));
-    assert.partialDeepStrictEqual(result, { outcome: 'done', revertedBy: group.deployment.tool });
-    assert.equal(isTrue(await statusOf(group), 'Paused'), paused);
-  };
-
 /** One row per command that works on a group. They run in this order, on one group. */
 export const commandTable: Readonly<Record<string, Row>> = {
   validate: async (group) => assert.deepEqual((await run(group, 'validate')).groups, ['pair']),
@@ -106,8 +98,20 @@ export const commandTable: Readonly<Record<string, Row>> = {
       actions: [{ kind: 'handOver' }],
     });
   },
-  pause: pauseRow('pause', true),
-  resume: pauseRow('resume', false),
+  pause: async (group) => {
+    const result = await run(group, 'pause --wait --timeout 60');
+    assert.deepEqual([result.outcome, result.revertedBy], ['done', undefined]);
+    // The sync sets `paused: false`.
+    await group.sync();
+    assert.equal((await run(group, 'switchover b', [3])).reason, 'Paused');
+    const { generation } = await group.access.record();
+    await group.until(({ observedGeneration = 0 }) => observedGeneration >= generation);
+    assert.ok(isTrue(await statusOf(group), 'Paused'));
+  },
+  resume: async (group) => {
+    assert.equal((await run(group, 'resume --wait --timeout 60')).outcome, 'done');
+    assert.ok(!isTrue(await statusOf(group), 'Paused'));
+  },
   release: async (group) => {
     await botsOn(group);
     await run(group, 'release bot');

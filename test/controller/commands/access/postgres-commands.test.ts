@@ -49,14 +49,14 @@ test('apply creates a group, and applying it again writes nothing', async (t) =>
   assert.match(String((await run('export')).yaml), /^# our policy\n.*primary: b/s);
 });
 
-test('a pause of an applied group warns of the next apply, not of Git', async (t) => {
+test('a resume of an applied group warns of the next apply, not of Git', async (t) => {
   const { run, save, apply } = await emptyDatabase(t);
-  await save('one', group('one').spec);
+  await save('one', { ...group('one').spec, paused: true });
   await apply();
-  const err = String((await run('pause')).stderr);
+  const err = String((await run('resume')).stderr);
   assert.match(
     err,
-    /the next understudy apply undoes this change. To keep it, set spec.paused to true in that file/,
+    /the next understudy apply undoes this change. To keep it, set spec.paused to false in that file/,
   );
   assert.doesNotMatch(err, /Git/);
 });

@@ -43,6 +43,11 @@ export const annotations: Readonly<Record<string, Annotation>> = {
     effect:
       'A new value has refused SSH logins tried again now. Set by `understudy node install` and `setup`.',
   },
+  'understudy.dev/pause': {
+    example: '2030-01-01T18:00:00Z',
+    effect:
+      'Keeps the group paused, whatever a sync makes of `spec.paused`. Set by `understudy pause`, and removed by `resume`.',
+  },
   'understudy.dev/hold': {
     example: 'bot.service, report.service until 2030-01-01T18:00:00Z',
     effect:

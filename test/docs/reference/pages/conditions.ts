@@ -21,7 +21,8 @@ const conditions: Readonly<Record<ConditionType, string>> = {
   DrillsPass: 'The last drill did not fail, and none is overdue. Present with `spec.drill`.',
   BackupsGood: 'The last backup did not fail, and none is overdue. Present with `spec.backup.schedule`.',
   NotificationsDelivered: 'Every sink accepts its notifications. Present with `spec.notify`.',
-  Paused: '`spec.paused` is set. This is the only condition that is normally False.',
+  Paused:
+    '`spec.paused` is set, or `understudy pause` is in force. This is the only condition that is normally False.',
 };
 
 export function conditionsPage(root: string): string {
