@@ -11,7 +11,7 @@ import { say } from '../facts/advice.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView, SnapshotDisk } from '../facts/observation.ts';
-import { acceptDataOf, understudy } from '../facts/operator-command.ts';
+import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, hasNoDataBeyond } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
@@ -49,7 +49,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
     return { finding: copying(group, node, primary), retryInMs: 200 };
   if (discardsData(group)) return undefined;
   const progress = progressOf(group, node, view);
-  const noPlace = whyNoPlace(group, node, view);
+  const noPlace = whyNoPlace(node, view);
   const why = noPlace ?? whyFailed(progress);
   if (why !== undefined && isGivenUp(group, name, primary)) return undefined;
   const finding =
@@ -117,7 +117,7 @@ function nextStep(
  */
 export const isUnlinked = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
-function whyNoPlace(group: GroupFacts, node: NodeFacts, view: ServerView): Wording | undefined {
+function whyNoPlace(node: NodeFacts, view: ServerView): Wording | undefined {
   const { name, host } = node;
   const disk = diskFor(node);
   if (disk === undefined)
@@ -130,7 +130,7 @@ function whyNoPlace(group: GroupFacts, node: NodeFacts, view: ServerView): Wordi
   // A running copy takes up space itself.
   if (disk.copying?.state === 'running') return undefined;
   const place = host.state === 'none' ? 'The disk with its snapshots' : "Its host's disk";
-  const step = say`Free space there (df -h), or dismiss older snapshots. To list them, run: ${understudy(group, 'backups')}`;
+  const step = 'Free space there (df -h), or dismiss its older snapshots.';
   if (lacksRoom(disk, view)) return { why: `${place} has no room for a copy.`, step };
   return wouldCrowdOutRedis(disk, view, host.state !== 'none')
     ? { why: `${place} has no room for both another copy and the files of Redis.`, step }

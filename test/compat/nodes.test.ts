@@ -111,7 +111,6 @@ for (const release of releases)
         epoch: 5,
         replicationId: 'c3d4',
         offset: 20,
-        keep: 3,
       });
       assert.ok(copy.kind === 'done', inspect(copy));
       const { path } =

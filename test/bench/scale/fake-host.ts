@@ -146,7 +146,7 @@ export class FakeHost extends HostDouble {
   }
 
   override async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
-    const { path, epoch, replicationId, offset, keep } = command;
+    const { path, epoch, replicationId, offset } = command;
     const { files } = this.#machine;
     const content = files.get(path);
     const name = path.slice(path.lastIndexOf('/') + 1);
@@ -159,7 +159,7 @@ export class FakeHost extends HostDouble {
       const others = this.#machine.copies.filter(
         (old) => old.replicationId !== replicationId || old.offset > offset,
       );
-      const kept = [made, ...others].slice(0, keep);
+      const kept = [made, ...others];
       for (const old of this.#machine.copies) if (!kept.includes(old)) files.delete(old.path);
       this.#machine.copies = kept;
       return { kind: 'done' };

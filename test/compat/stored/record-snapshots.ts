@@ -132,7 +132,9 @@ export async function recordSnapshots(root: string, release: string): Promise<vo
   for (const place of places) {
     const snapshots = await stores.open(place);
     const runId = (await stores.redis.info('run_id')) ?? '';
-    await snapshots.pull({ epoch: 4, keep: 3, runId, isDisconnected: false });
+    // Some releases need `keep`.
+    const command = { epoch: 4, keep: 3, runId, isDisconnected: false };
+    await snapshots.pull(command);
     const copy = await until(`a snapshot in ${place}`, async () => {
       const { copies, copying } = snapshots.view();
       assert.notEqual(copying?.state, 'failed', JSON.stringify(copying));

@@ -74,7 +74,7 @@ for (const [what, disk] of Object.entries(short))
   test(`the operator is asked if another snapshot ${what}`, () => {
     const { action, finding } = nextStep(disk) ?? assert.fail();
     assert.deepEqual([action, finding.reason, finding.uncopied], [undefined, 'PreserveImpossible', 'ct101']);
-    assert.match(finding.message, /dismiss older snapshots.*understudy backups/);
+    assert.match(finding.message, /dismiss its older snapshots/);
   });
 
 test('the space that a running copy has taken raises no question', () => {

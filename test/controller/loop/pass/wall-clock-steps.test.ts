@@ -47,14 +47,14 @@ test('an edit that was killed under a future date blocks no other', { timeout: 2
   assert.deepEqual(await readdir(folder), ['group.yaml']);
 });
 
-test('a local host deletes the snapshot that was made first, whatever its date', async (t) => {
+test('a local host lists its snapshots in the order in which they were made, whatever their dates', async (t) => {
   const [folder, copies, setError] = [temporaryFolder(t), new KeptCopies(), wrongWallClock(t)];
   for (const [epoch, errorMs] of [yearMs, 0, -yearMs, 0].entries()) {
     setError(errorMs);
     const write = (target: string) =>
       writeFile(target, 'data').then(() => ({ replicationId: `id${epoch}`, offset: 1 }));
-    await copies.start(folder, { epoch, keep: 2 }, { path: 'dump.rdb', write });
+    await copies.start(folder, { epoch }, { path: 'dump.rdb', write });
   }
   const left = copies.view(folder).copies?.map(({ path }) => basename(path).replace(/.*Z-/, ''));
-  assert.deepEqual(left, ['epoch3-dump.rdb', 'epoch2-dump.rdb']);
+  assert.deepEqual(left, ['epoch3-dump.rdb', 'epoch2-dump.rdb', 'epoch1-dump.rdb', 'epoch0-dump.rdb']);
 });

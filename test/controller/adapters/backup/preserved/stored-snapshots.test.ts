@@ -203,10 +203,10 @@ test('snapshots keep their order whatever the clock said, also for the next cont
   const commands = [];
   for (const [index, errorMs] of [yearMs, 0, -yearMs, 0].entries()) {
     setError(errorMs);
-    view = await pulled(snapshotsAt(place, view), String(index + 1), 2);
+    view = await pulled(snapshotsAt(place, view), String(index + 1));
     commands.push(view.copies?.map(({ replicationId }) => replicationId?.[0]).join(''));
   }
-  assert.deepEqual(commands, ['1', '21', '32', '43']);
+  assert.deepEqual(commands, ['1', '21', '321', '4321']);
 });
 
 test('a deleted snapshot is gone from the view at once, though a later listing is still under way', async () => {
