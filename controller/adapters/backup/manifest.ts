@@ -8,6 +8,10 @@ const manifestSchema = z.object({
   /** 1: a single RDB. 2: two parts that are not merged yet, an RDB and an AOF of the writes after `offset`. */
   format: z.literal([1, 2]),
   group: z.string(),
+  /** `status.groupId`, if the group had one. */
+  groupId: z.string().optional(),
+  /** HOST:PORT of each node in the spec. */
+  addresses: z.array(z.string()).optional(),
   node: z.string(),
   time: z.string(),
   /** Takes the place of `time` in the order of backups. It is set if an earlier backup has a later date. */

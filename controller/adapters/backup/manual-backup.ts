@@ -6,6 +6,7 @@ import { backupsIn } from './backups.ts';
 import { inStore } from './in-store.ts';
 import { joinParts } from './join-parts.ts';
 import { type Backup, hasTwoParts } from './manifest.ts';
+import { isOwn } from './ownership.ts';
 import { takeBackup } from './take-backup.ts';
 
 export interface BackupChoice {
@@ -28,14 +29,15 @@ export async function manualBackup(
   context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal' | 'loads'>,
   { from, to }: BackupChoice,
 ): Promise<BackupResult> {
-  const { group, secrets, signal } = context;
+  const { group, status, secrets, signal } = context;
   const warnings: string[] = [];
   return inStore({ group, secrets, to, signal }, async (store) => {
     const backup = await takeBackup({
-      group: group.metadata.name,
+      group,
+      status,
       nodes: await context.connect(),
       keep: to === undefined ? group.spec.backup?.keep : undefined,
-      spared: neededBackups(context.status),
+      spared: neededBackups(status),
       say: (step) => context.say(step),
       warn: (warning) => warnings.push(warning),
       loads: context.loads,
@@ -48,7 +50,9 @@ export async function manualBackup(
   });
 }
 
-type JoinContext = Pick<TaskContext, 'group' | 'secrets' | 'say'> & { readonly signal?: AbortSignal };
+type JoinContext = Pick<TaskContext, 'group' | 'status' | 'secrets' | 'say'> & {
+  readonly signal?: AbortSignal;
+};
 
 export async function joinBackups(
   context: JoinContext,
@@ -59,11 +63,12 @@ export async function joinBackups(
 }
 
 /**
- * Merges each two-part backup (RDB plus later writes) into one file. Failures are warnings: the parts stay restorable.
+ * Merges each of the group's two-part backups (RDB plus later writes) into one file. Failures are warnings: the parts
+ * stay restorable.
  */
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
-  const backups = await backupsIn(store).catch(() => []);
+  const backups = (await backupsIn(store).catch(() => [])).filter((one) => isOwn(context, one));
   // Skip a backup that has only its first part: the second may still be written.
   for (const parts of backups.filter((one) => hasTwoParts(one) && one.isFirstPart !== true)) {
     context.say(`joining the two parts of ${parts.id}`);

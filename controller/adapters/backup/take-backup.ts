@@ -1,34 +1,26 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { plural } from '../../../crd/plural.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
-import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RdbStream } from '../../ports/rdb-stream.ts';
 import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { answeringNodes, backupSource, type ProbedNode } from './acting-primary.ts';
+import { withNewId } from './backup-id.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
 import { gzipped, oneChunk, Tally, tapped } from './chunks.ts';
 import { backupFailure, failureAt } from './failures.ts';
-import {
-  type Backup,
-  filesOf,
-  isRestorable,
-  type Manifest,
-  manifestText,
-  rankOf,
-  stampOf,
-} from './manifest.ts';
+import { type Backup, filesOf, isRestorable, type Manifest, manifestText, rankOf } from './manifest.ts';
+import { isProvedOwn, type Owner, ownerFields } from './ownership.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
 import { verifyBackup } from './verify-backup.ts';
 
-export interface BackupOptions {
-  readonly group: string;
+export interface BackupOptions extends Owner {
   readonly nodes: Iterable<GroupNode>;
   readonly store: BackupStore;
-  /** The node to back up, whatever its role. Default: see `chooseSource`. */
+  /** The node to back up, whatever its role. Default: see `backupSource`. */
   readonly from?: string | undefined;
   /** The ID of the backup that is about to be restored, if this one is made to undo that. */
   readonly before?: string;
@@ -48,30 +40,31 @@ export interface BackupOptions {
 
 /** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
 export async function takeBackup(options: BackupOptions): Promise<Backup> {
-  const { group, store, before, signal, say, isFirstPart = false } = options;
+  const { store, before, signal, say, isFirstPart = false } = options;
   const { node, view } = await chooseSource(options);
-  if (node.snapshot === undefined)
+  const { snapshot } = node;
+  if (snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
-  const at = await awaitUnusedSecond(store);
-  const id = `${stampOf(at)}-${node.name}`;
   // List in parallel with the upload, as stopped programs may be waiting. An unreadable manifest must not
   // prevent a backup.
   const earlierBackups = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
-  const files = filesOf({ id, format });
-  say?.(`copying the data of ${node.name} to ${store.place}`);
-  const stream = await node.snapshot(undefined, signal);
-  const { replicationId, offset } = stream;
+  const copied = await withNewId(store, node.name, async ({ id, at }) => {
+    say?.(`copying the data of ${node.name} to ${store.place}`);
+    const stream = await snapshot(undefined, signal);
+    const { replicationId, offset } = stream;
+    return { id, at, replicationId, offset, ...(await upload(store, filesOf({ id, format }).data, stream)) };
+  });
+  const { id, at, replicationId, offset, summary, bytes, sha256 } = copied;
   const memoryBytes = view.usedMemoryBytes;
   // The programs are stopped for a one-part backup before a restore, so its verification skips the test load.
   const isUrgent = before !== undefined && !isFirstPart;
-  const { summary, bytes, sha256 } = await upload(store, files.data, stream);
   say?.('reading it back to verify it');
   const open = (): AsyncIterable<Buffer> =>
     tapped(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
   const manifest: Manifest = {
     format,
-    group,
+    ...ownerFields(options),
     node: node.name,
     ...timeFields(wholeSecond(at), await earlierBackups),
     replicationId,
@@ -84,7 +77,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
     ...(before === undefined ? {} : { before }),
     ...(await verifyBackup({ memoryBytes, open }, summary, { isUrgent, loads: options.loads, signal })),
   };
-  await store.write(files.manifest, oneChunk(manifestText(manifest)));
+  await store.write(filesOf({ id, format }).manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
   options.onStored?.(id);
   signal?.throwIfAborted();
@@ -96,19 +89,6 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
 function timeFields(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time' | 'sortTime'> {
   const isInOrder = newest === undefined || rankOf(newest) < rankOf({ time });
   return isInOrder ? { time } : { time, sortTime: wholeSecond(rankOf(newest) + 1_000) };
-}
-
-/**
- * Waits for a second that no stored ID has, and returns the time. S3 would silently overwrite a backup with
- * the same ID.
- */
-async function awaitUnusedSecond(store: BackupStore): Promise<number> {
-  const names = await store.names();
-  for (;;) {
-    const now = Date.now();
-    if (!names.some((name) => name.startsWith(stampOf(now)))) return now;
-    await delay(1_000 - (now % 1_000));
-  }
 }
 
 /** Checks the RDB while it compresses and stores it. */
@@ -129,15 +109,13 @@ async function upload(
   }
 }
 
-async function applyRetention(
-  { store, keep, spared = [], warn }: BackupOptions,
-  backup: Backup,
-): Promise<void> {
+async function applyRetention(options: BackupOptions, backup: Backup): Promise<void> {
+  const { store, keep, spared = [], warn } = options;
   if (keep === undefined) return;
   const size = ({ keys, rdbBytes }: Backup): string =>
     `${plural(keys ?? 'unknown', 'key')} (${formatBytes(rdbBytes)})`;
   try {
-    const backups = await backupsIn(store);
+    const backups = (await backupsIn(store)).filter((one) => isProvedOwn(options, one, backup.replicationId));
     const previous = backups.find(
       (one) => rankOf(one) < rankOf(backup) && one.before === undefined && isRestorable(one),
     );
@@ -153,18 +131,9 @@ async function applyRetention(
   }
 }
 
-/** Chooses the node to back up: `from` if given, otherwise a replica whose link is up, or else the primary. */
-async function chooseSource({ nodes, from }: BackupOptions): Promise<{ node: GroupNode; view: ServerView }> {
-  const probes = await Promise.all(
-    [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),
-  );
-  const reachable = probes.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
-  const source =
-    from === undefined
-      ? (reachable.find(({ view }) => view.role === 'replica' && view.link === 'up') ??
-        reachable.find(({ view }) => view.role === 'primary'))
-      : reachable.find(({ node }) => node.name === from);
-  if (source !== undefined) return source;
-  const nobody = from === undefined ? 'Neither a primary nor a connected standby' : `No Redis on ${from}`;
-  throw backupFailure(`${nobody} answered.`);
+async function chooseSource({ nodes, from, status }: BackupOptions): Promise<ProbedNode> {
+  if (from === undefined) return backupSource(await answeringNodes(nodes), status);
+  const [source] = await answeringNodes([...nodes].filter(({ name }) => name === from));
+  if (source === undefined) throw backupFailure(`No Redis on ${from} answered.`);
+  return source;
 }

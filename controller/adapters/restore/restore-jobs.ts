@@ -101,7 +101,8 @@ async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<s
 
 const undoOptions = (job: Job) => ({
   loads: job.loads,
-  group: job.group.metadata.name,
+  group: job.group,
+  status: job.status,
   primary: nodeOf(job, job.restore.original.node),
   signal: job.signal,
 });

@@ -5,12 +5,13 @@ import type { BackupStore } from '../backup/backup-store.ts';
 import { backupsIn, removeBackup } from '../backup/backups.ts';
 import { backupFailure } from '../backup/failures.ts';
 import { type Backup, hasTwoParts, isGood, isRestorable } from '../backup/manifest.ts';
+import { isOwn } from '../backup/ownership.ts';
 import { hasServerLike } from '../backup/server-program.ts';
 import { type BackupOptions, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
 import { Tail } from './tail.ts';
 
-interface Options extends Pick<BackupOptions, 'group' | 'store' | 'signal' | 'loads'> {
+interface Options extends Pick<BackupOptions, 'group' | 'status' | 'store' | 'signal' | 'loads'> {
   readonly primary: GroupNode;
   /** The backup that is about to be restored. */
   readonly before: string;
@@ -50,7 +51,10 @@ export async function saveAhead(options: Options): Promise<Backup> {
 export async function saveCurrent(options: Options, ahead: string | undefined): Promise<Backup> {
   const { store, before, primary, signal } = options;
   const first = (await backupsIn(store).catch(() => [])).find(
-    (one) => one.isFirstPart === true && one.before === before && one.id === (ahead ?? one.id),
+    (one) =>
+      one.isFirstPart === true &&
+      one.before === before &&
+      (ahead === undefined ? isOwn(options, one) : one.id === ahead),
   );
   if (first !== undefined && canAddTail(first)) {
     const tail = new Tail(primary, first, signal);

@@ -20,6 +20,7 @@ export function pulledSnapshots(
 ): PulledSnapshotsPort | undefined {
   const { group, node, status, stateDir, checkedOptions, isController } = options;
   const recorded = (status.preserved ?? []).filter((one) => one.node === node && one.onController === true);
+  const paths = recorded.map(({ path }) => path);
   const open = async ({ isDisconnected, runId }: PullCommand, signal: AbortSignal): Promise<RdbStream> => {
     // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
     if (!isDisconnected) return openRdbStream(await checkedOptions());
@@ -31,9 +32,9 @@ export function pulledSnapshots(
       stateDir,
       group: group.metadata.name,
       node,
-      recorded: recorded.map(({ path }) => path),
+      recorded: paths,
       open,
     });
-  const [best, ...others] = snapshotPlaces(options);
+  const [best, ...others] = snapshotPlaces({ ...options, recorded: paths });
   return best && new StoredSnapshots({ places: [best, ...others], recorded, open, isPolling: isController });
 }

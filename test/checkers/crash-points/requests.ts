@@ -16,7 +16,16 @@ export function backUp({ file }: Pick<CrashStage, 'file'>): Promise<string> {
     usingNodes(access, (nodes) =>
       inStore(
         access,
-        async (store) => (await takeBackup({ group: 'crash', nodes, store, loads: serialQueue() })).id,
+        async (store) =>
+          (
+            await takeBackup({
+              group: access.group,
+              status: (await access.record()).status,
+              nodes,
+              store,
+              loads: serialQueue(),
+            })
+          ).id,
       ),
     ),
   );

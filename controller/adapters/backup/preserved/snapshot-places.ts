@@ -1,8 +1,10 @@
+import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FileStore, OpenFolder } from '../../../ports/files/file-store.ts';
 import { directClient } from '../../redis/direct-client.ts';
 import type { RedisNodeOptions } from '../../redis/options.ts';
 import { type StoreOptions, storeOf } from '../in-store.ts';
+import { withKnownFiles } from './known-files.ts';
 import { SidecarStore } from './sidecar-store.ts';
 import type { SnapshotPlace } from './stored-snapshots.ts';
 
@@ -10,6 +12,8 @@ export interface PlaceOptions extends Pick<StoreOptions, 'group' | 'secrets'> {
   readonly node: string;
   /** Connection options that reach the node's own pod, even if DNS changes meanwhile. */
   readonly checkedOptions: () => Promise<RedisNodeOptions>;
+  /** The paths of the node's snapshots in status. */
+  readonly recorded?: readonly string[];
   readonly databaseFolder?: OpenFolder | undefined;
 }
 
@@ -21,7 +25,7 @@ const sidecarPauseMs = 500;
  * Lists where to preserve snapshots of a node without host access, best first. Any controller can reach these stores.
  */
 export function snapshotPlaces(options: PlaceOptions): SnapshotPlace[] {
-  const { group, secrets, node, checkedOptions, databaseFolder } = options;
+  const { group, secrets, node, checkedOptions, databaseFolder, recorded = [] } = options;
   const { divergedData, backup } = group.spec;
   const port = divergedData?.sidecarPort;
   const places: SnapshotPlace[] = [];
@@ -35,7 +39,11 @@ export function snapshotPlaces(options: PlaceOptions): SnapshotPlace[] {
   // own directory.
   if (backup !== undefined && (databaseFolder === undefined || backup.to.directory === undefined)) {
     const subfolder = `preserved/${node}`;
-    places.push({ folder: `backups:${subfolder}`, open: () => storeOf({ group, secrets, subfolder }) });
+    const known = new Set(recorded.map((path) => basename(path)));
+    places.push({
+      folder: `backups:${subfolder}`,
+      open: async () => withKnownFiles(await storeOf({ group, secrets, subfolder }), known),
+    });
   }
   const folder = `${group.metadata.name}/${node}`;
   if (databaseFolder !== undefined)

@@ -5,7 +5,7 @@ export const withStore = (command: Command): Command =>
   onGroup(command).option('--to <folder>', 'local backup directory; overrides spec.backup.to');
 
 export const idHelp =
-  'an ID from understudy backups, "latest" (newest backup) or "kept" (newest preserved snapshot)';
+  'an ID from understudy backups, "latest" (the group\'s newest backup) or "kept" (newest preserved snapshot)';
 
 export const keyFlags = (command: Command): Command =>
   command

@@ -1,5 +1,7 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import type { Status } from '../../../../crd/status.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { actingPrimaries, answeringNodes, rivalsText } from '../../../adapters/backup/acting-primary.ts';
 import { findCopy } from '../../../adapters/backup/find-copy.ts';
 import type { KeySelection } from '../../../adapters/backup/keys/key-source.ts';
 import { LivePrimary } from '../../../adapters/backup/keys/live-primary.ts';
@@ -31,8 +33,7 @@ export function usingKeysOfCopy<T>(
   return usingNodes(access, async (nodes) => {
     const { group, secrets, commandOptions } = access;
     const { status } = await access.record();
-    const node = nodes.find(({ name }) => name === status.currentPrimary);
-    const primary = primaryOf(node, options.redisUser);
+    const primary = primaryOf(await primaryNode(access, nodes, status), options.redisUser);
     const progress = new LiveProgress(terminal);
     const stopGrowth = growYoungGeneration();
     try {
@@ -55,6 +56,21 @@ export function usingKeysOfCopy<T>(
       primary.close();
     }
   });
+}
+
+/** Returns the acting primary. If none answers, returns the recorded one, whose connection then shows why. */
+async function primaryNode(
+  access: GroupAccess,
+  nodes: readonly GroupNode[],
+  status: Status,
+): Promise<GroupNode | undefined> {
+  const primaries = actingPrimaries(await answeringNodes(nodes), status);
+  if (primaries.length > 1)
+    throw new UnderstudyError(
+      'BadUsage',
+      `${rivalsText(primaries)} Nothing was changed. To check the group, run: ${operatorCommand(access, 'status')}`,
+    );
+  return primaries[0]?.node ?? nodes.find(({ name }) => name === status.currentPrimary);
 }
 
 function primaryOf(node: GroupNode | undefined, username: string | undefined): LivePrimary {

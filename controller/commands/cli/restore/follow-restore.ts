@@ -179,9 +179,10 @@ export async function finishUndoBackup(
   // `ahead` names the first part, if there are two. A controller of 0.4.0 omits it, but splits only large backups.
   if (ahead === undefined && !isLarge(bytes)) return;
   const { group, secrets } = access;
+  const { status } = await access.record();
   const joined =
     supplied === true
-      ? joinBackups({ group, secrets, say: (step) => terminal.err(`${step}\n`) }, directory)
+      ? joinBackups({ group, status, secrets, say: (step) => terminal.err(`${step}\n`) }, directory)
       : runTask(terminal, access, { kind: 'backup', onlyJoin: true }).then(({ result }) => result);
   const { warnings } = await joined.catch((cause: unknown) => ({
     warnings: [`The backup for --undo can be restored, but may be in two parts. ${errorText(cause)}`],

@@ -7,7 +7,7 @@ import { isOriginal, transferSeconds } from '../../../../reconcilers/facts/repli
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { formatAge } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
-import { findCopy } from '../../../adapters/backup/find-copy.ts';
+import { type Copy, findCopy, NoOwnBackup } from '../../../adapters/backup/find-copy.ts';
 import { timeOf } from '../../../adapters/backup/manifest.ts';
 import { isClosedByRestore, undoBackupOf } from '../../../adapters/backup/undo.ts';
 import { canSaveInParts } from '../../../adapters/restore/undo-backup.ts';
@@ -88,14 +88,28 @@ async function runRestore(
   say: (step: string) => void,
 ): Promise<FollowedRestore | undefined> {
   const result = await followRestore(access, request, say);
-  if (request.supplier !== undefined || result?.failure?.inStore !== true) return result;
-  const { group, secrets } = access;
+  if (result?.failure?.inStore !== true) return result;
   const { preserved, ...status } = (await access.record()).status;
-  const copy = await findCopy({ group, secrets, nodes: [] }, status, request.backup).catch(() => undefined);
-  if (copy === undefined && preserved === undefined) return result;
+  const copy = await localCopy(access, status, { id: request.backup, to: request.directory });
+  if (request.supplier !== undefined || (copy === undefined && preserved === undefined)) return result;
   say('the controller cannot use the backup, so this command supplies it: keep it running');
   const time = new Date().toISOString();
   return followRestore(access, { ...request, time, supplier: { time } }, say);
+}
+
+/**
+ * Finds the backup, if this command can read the store. Throws NoOwnBackup, whose advice then has this command's
+ * options.
+ */
+function localCopy(
+  { group, secrets, commandOptions }: GroupAccess,
+  status: Status,
+  { id, to }: Pick<RestoreOptions, 'id' | 'to'>,
+): Promise<Copy | undefined> {
+  return findCopy({ group, secrets, commandOptions, nodes: [], to }, status, id).catch((cause: unknown) => {
+    if (cause instanceof NoOwnBackup) throw cause;
+    return undefined;
+  });
 }
 
 const exitCode3Reasons: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
@@ -207,12 +221,11 @@ async function confirmedBackup(
   { id, to, node }: RestoreOptions,
   { status, warning }: { readonly status: Status; readonly warning: string },
 ): Promise<string | undefined> {
-  const { group, secrets } = access;
   // The store may be readable only for the controller, which then resolves the name.
-  const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
+  const copy = await localCopy(access, status, { id, to });
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} will be replaced by that of ${name}. ${node ?? 'A standby'} will be primary afterwards.\n${warning}`;
+  const plan = `All data of ${access.group.metadata.name} will be replaced by that of ${name}. ${node ?? 'A standby'} will be primary afterwards.\n${warning}`;
   if (!(await agreed(terminal, plan, 'restore this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;

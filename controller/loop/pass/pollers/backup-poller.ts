@@ -11,6 +11,7 @@ import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../../adapters/backup/find-copy.ts';
 import { inStore } from '../../../adapters/backup/in-store.ts';
 import { type Backup, isGood } from '../../../adapters/backup/manifest.ts';
+import { isOwn } from '../../../adapters/backup/ownership.ts';
 import { takeBackup } from '../../../adapters/backup/take-backup.ts';
 import { isClosedByRestore } from '../../../adapters/backup/undo.ts';
 import { type Clock, wallNow } from '../../../ports/clock.ts';
@@ -34,6 +35,7 @@ const reportOf = ({ time, id, bytes, keys, problem, replicationId, offset }: Bac
 
 interface Source {
   readonly group: FailoverGroup;
+  readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly secrets: Pick<SecretsPort, 'read'>;
   readonly signal: AbortSignal;
@@ -99,11 +101,11 @@ export class BackupPoller implements Poller {
           // Set before the backup starts, so that this pass already refuses requests that conflict with it.
           const time = stamp(wall, clocks.now);
           this.#runningSince = time;
-          return this.#queue.add(() => this.#run({ group, nodes, secrets, signal }, status, time));
+          return this.#queue.add(() => this.#run({ group, status, nodes, secrets, signal }, time));
         });
       else if (failure !== undefined)
         this.#scheduledJob.once((signal) =>
-          this.#queue.add(() => this.#adoptNewerBackup(failure, { group, secrets, signal })),
+          this.#queue.add(() => this.#adoptNewerBackup(failure, { group, status, secrets, signal })),
         );
       this.#hasCheckedStore = true;
     }
@@ -130,15 +132,19 @@ export class BackupPoller implements Poller {
     const listing = await knownBackups(source).catch(() => undefined);
     const newest = listing?.backups.find(
       (one) =>
-        isGood(one) && one.before === undefined && Date.parse(one.time) <= wallNow(this.#clock) + 1_000,
+        isGood(one) &&
+        isOwn(source, one) &&
+        one.before === undefined &&
+        Date.parse(one.time) <= wallNow(this.#clock) + 1_000,
     );
     if (newest !== undefined && Date.parse(newest.time) > Date.parse(failure.time))
       this.#lastReport = reportOf(newest);
   }
 
-  async #run({ group, nodes, secrets, signal }: Source, status: Status, time: string): Promise<void> {
+  async #run({ group, status, nodes, secrets, signal }: Source, time: string): Promise<void> {
     const options = {
-      group: group.metadata.name,
+      group,
+      status,
       nodes: nodes.values(),
       keep: group.spec.backup?.keep,
       spared: neededBackups(status),

@@ -92,8 +92,8 @@ export class BackupStage {
     );
   }
 
-  latest(): Promise<Copy> {
-    return findCopy(this, {}, 'latest');
+  async latest(): Promise<Copy> {
+    return findCopy(this, { primaryReplicationId: await this.servers.a.info('master_replid') }, 'latest');
   }
 
   async diff(

@@ -35,7 +35,7 @@ function heldBackup(t: TestContext, { group, secrets, nodes }: BackupStage, sign
     const say = (step: string): void => {
       if (step.startsWith('reading it back')) stored.resolve();
     };
-    return takeBackup({ group: 'real', nodes, store, say, signal, loads });
+    return takeBackup({ group, status: {}, nodes, store, say, signal, loads });
   });
   return {
     done,
@@ -113,7 +113,7 @@ for (const method of ['PUT', 'GET'])
     const abort = new AbortController();
     const { signal } = abort;
     const done = inStore({ group, secrets, signal }, (store) =>
-      takeBackup({ group: 'real', nodes: stage.nodes, store, signal, loads }),
+      takeBackup({ group: stage.group, status: {}, nodes: stage.nodes, store, signal, loads }),
     );
     const { socket } = await hung.promise;
     abort.abort();

@@ -37,7 +37,9 @@ test('a weekday schedule is overdue after missed runs, not after a weekend', () 
 
 test('a good manual backup replaces a failed scheduled one, also if no controller ran', async (t) => {
   const stage = await BackupStage.start(t);
+  await stage.replicated();
   const status: Status = {
+    primaryReplicationId: await stage.servers.a.info('master_replid'),
     backups: { last: { time: new Date(Date.now() - 5_000).toISOString(), problem: 'The disk is full.' } },
   };
   const start = (): BackupPoller => new BackupPoller(endless(), stage.secrets, serialQueue());

@@ -44,7 +44,8 @@ test('"latest" finds a backup that could not be read back, but not a damaged one
     inStore(stage, (store) =>
       takeBackup({
         loads: serialQueue(),
-        group: 'real',
+        group: stage.group,
+        status: {},
         nodes: stage.nodes,
         store: Object.assign(store, { read }),
       }),
@@ -68,7 +69,8 @@ test('a backup is damaged if the store changes a byte', async (t) => {
     };
     return takeBackup({
       loads: serialQueue(),
-      group: 'real',
+      group: stage.group,
+      status: {},
       nodes: stage.nodes,
       store: Object.assign(store, { write: spoiling }),
     });
