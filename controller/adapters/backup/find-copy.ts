@@ -13,6 +13,7 @@ import { failureAt } from './failures.ts';
 import { inStore, type StoreOptions, storeOf } from './in-store.ts';
 import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import { areOneImport, isOwn } from './ownership.ts';
+import { plainRdb } from './rdb/vcs.ts';
 import type { Dataset } from './temporary-server.ts';
 import { undoBackupOf } from './undo.ts';
 
@@ -161,7 +162,7 @@ export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, snapshot: Prese
     rdbBytes: snapshot.bytes,
     async *open() {
       try {
-        yield* read(snapshot.path);
+        yield* plainRdb(read(snapshot.path));
       } catch (cause) {
         throw failureAt(`${snapshot.path} on ${place} cannot be read`, cause);
       }

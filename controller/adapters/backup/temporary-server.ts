@@ -33,6 +33,7 @@ const minDatabases = 256;
  * A shell script that runs the server until stdin closes, as it does when this process dies. The data is on descriptor
  * 3, so a kill leaves none on disk: an RDB is a stream, loaded while it is unpacked, and an AOF is an unlinked file.
  * $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases, $4: whether it is an AOF.
+ * Redis 8.12 finds the checksum by the file's size, which a pipe lacks. Every caller checks a checksum itself.
  */
 const supervisor = `
 trap '' PIPE TERM HUP
@@ -42,7 +43,7 @@ ln -s /dev/fd/3 "$1/appendonly.aof"
 ulimit -c 0
 ulimit -v "$2" 2>/dev/null
 exec 4<&0
-cat <&3 | "$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" 2>&1 &
+cat <&3 | "$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" --rdbchecksum "$4" 2>&1 &
 server=$!
 (read -r _ <&4; kill -9 "$server") >/dev/null &
 watch=$!

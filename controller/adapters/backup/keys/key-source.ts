@@ -50,7 +50,9 @@ export async function usingKeySource<T>(
 
 async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenerator<readonly Entry[]> {
   const reader = new RdbReader(keyPattern(pattern));
-  yield* batchesOf(copy.open(), reader, (position) => progress.advance(position / copy.rdbBytes));
+  yield* batchesOf(copy.open(), reader, (position) =>
+    progress.advance(Math.min(1, position / copy.rdbBytes)),
+  );
   if (reader.end().keys === undefined) throw new UnknownFormat();
 }
 

@@ -33,6 +33,7 @@ export const hasExpired = (entry: Entry, now: number): boolean =>
 export const Opcode = {
   /** Value types are below this. */
   lowest: 240,
+  noEviction: 241,
   slotInfo: 244,
   library: 245,
   moduleAux: 247,
@@ -46,6 +47,7 @@ export const Opcode = {
 } as const;
 
 const tokensToSkip: Readonly<Record<number, readonly number[]>> = {
+  [Opcode.noEviction]: [],
   [Opcode.slotInfo]: [Token.length, Token.length, Token.length],
   [Opcode.idle]: [Token.length],
   [Opcode.frequency]: [Token.byte],
@@ -148,7 +150,7 @@ export class RdbReader {
         yield* keyMetadata(input, this.#modules);
         metadata = Buffer.concat([Buffer.of(type), input.stopRecording()]);
       } else {
-        if (type > ValueType.array) throw new RangeError(`unknown type ${type}`);
+        if (type > ValueType.setWithTtls) throw new RangeError(`unknown type ${type}`);
         // Keys and strings are read here, because a generator for each costs more than reading them.
         input.memoryBytes = 0;
         yield this.#keyFilter === undefined ? Token.skippedString : Token.string;

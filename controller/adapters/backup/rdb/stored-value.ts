@@ -83,12 +83,16 @@ const typesWithFieldTtls: readonly number[] = [
   ValueType.hashWithTtls,
   ValueType.hashListpackWithTtls,
   ValueType.valkeyHashWithTtls,
+  ValueType.setWithTtls,
+  ValueType.setListpackWithTtls,
 ];
 
-const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =>
-  expiry !== '0' && Number(expiry) <= now;
+const isExpiredField = (parts: readonly string[], now: number): boolean =>
+  parts.at(-1) !== '0' && Number(parts.at(-1)) <= now;
 
-/** Whether the value is a hash whose fields have all expired. A server deletes it, although the key has no TTL. */
+/**
+ * Whether all fields of a hash, or members of a set, have expired. A server deletes it, although the key has no TTL.
+ */
 export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
   if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
   let hasLiveField = false;
@@ -104,7 +108,7 @@ function* oneString(): Grammar {
   yield Token.string;
 }
 
-function bytesOf({ body }: StoredValue): Buffer {
+export function bytesOf({ body }: StoredValue): Buffer {
   const scanner = new Scanner(oneString);
   scanner.feed(body);
   return scanner.bytes;
@@ -117,7 +121,7 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
   const ordered = createHash('sha256');
   let unordered = 0n;
   const visit: Visit = (kind, parts) => {
-    if (kind === 'hash' && isExpiredField(parts, now)) return;
+    if ((kind === 'hash' || kind === 'set') && isExpiredField(parts, now)) return;
     const element = parts.reduce((text, part) => `${text} ${part.length}:${part}`, kind);
     if (kind === 'set' || kind === 'zset' || kind === 'hash')
       unordered ^= BigInt(`0x${hash('sha256', element)}`);
@@ -127,7 +131,7 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
 }
 
 /** Calls `visit` for each element of the value. Returns false if the format is unknown. */
-function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
+export function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
   const scanner = new Scanner((input) => readValue(input, typeOf(type, version), visit));
   try {
     for (let at = 0; at < body.length;) {

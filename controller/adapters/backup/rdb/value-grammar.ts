@@ -25,6 +25,13 @@ export const ValueType = {
   stream4: 26,
   stream5: 27,
   array: 28,
+  /**
+   * Only in a DUMP payload. An RDB file refers to a shared list of fields instead, with types that are not read here.
+   */
+  hashTemplateListpack: 29,
+  hashTemplateArray: 31,
+  setListpackWithTtls: 34,
+  setWithTtls: 35,
   valkeyHashWithTtls: 256 + 22,
 } as const;
 
@@ -35,7 +42,8 @@ export const typeOf = (byte: number, version: number): number =>
   version >= firstValkeyVersion && byte > ValueType.stream3 ? byte + 256 : byte;
 
 /**
- * Receives a value's elements in a form that does not depend on its encoding. A hash field ends with its expiry, or 0.
+ * Receives a value's elements in a form that does not depend on its encoding. A hash field or set member ends with its
+ * expiry, or 0.
  */
 export type Visit = (
   kind: 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'array',
@@ -60,11 +68,8 @@ export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar
   const stringToken = visit === undefined ? Token.skippedString : Token.string;
   switch (type) {
     case ValueType.set:
-      for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
-        yield stringToken;
-        visit?.('set', [textOf(input)]);
-      }
-      return;
+    case ValueType.setWithTtls:
+      return yield* readSet(input, type, visit);
     case ValueType.zset:
       for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
         yield stringToken;
@@ -87,6 +92,9 @@ export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar
     case ValueType.hashWithTtls:
     case ValueType.valkeyHashWithTtls:
       return yield* readHash(input, type, visit);
+    case ValueType.hashTemplateListpack:
+    case ValueType.hashTemplateArray:
+      return yield* readTemplateHash(input, type, visit);
     case ValueType.array:
       return yield* readArray(input, visit);
     default:
@@ -100,6 +108,7 @@ type Layout = readonly [kind: 'set' | 'zset' | 'hash', decode: (bytes: Buffer) =
 const layouts: Readonly<Record<number, Layout>> = {
   [ValueType.setIntset]: ['set', intset, 1],
   [ValueType.setListpack]: ['set', listpack, 1],
+  [ValueType.setListpackWithTtls]: ['set', listpack, 2],
   [ValueType.zsetZiplist]: ['zset', ziplist, 2],
   [ValueType.zsetListpack]: ['zset', listpack, 2],
   [ValueType.hashZiplist]: ['hash', ziplist, 2],
@@ -111,16 +120,56 @@ const layouts: Readonly<Record<number, Layout>> = {
 function* readCompact(input: Scanner, type: number, visit?: Visit): Grammar {
   const layout = layouts[type];
   if (layout === undefined) throw new RangeError(`unknown type ${type & 0xff}`);
-  if (type === ValueType.hashListpackWithTtls) yield 8; // earliest expiry
+  // These begin with their earliest expiry.
+  if (type === ValueType.hashListpackWithTtls || type === ValueType.setListpackWithTtls) yield 8;
   yield visit === undefined ? Token.skippedString : Token.string;
   if (visit === undefined) return;
   const [kind, decode, width] = layout;
   const elements = decode(input.bytes);
   for (let at = 0; at < elements.length; at += width) {
-    const [name = '', content = '', expiry = '0'] = elements.slice(at, at + width);
+    const [name = '', content = '0', expiry = '0'] = elements.slice(at, at + width);
     if (kind === 'zset') visit(kind, [name, String(Number(content.replace('inf', 'Infinity')))]);
-    else visit(kind, kind === 'set' ? [name] : [name, content, expiry]);
+    else visit(kind, kind === 'set' ? [name, content] : [name, content, expiry]);
   }
+}
+
+/** Decodes an expiry that is stored as its distance from the earliest one, plus 1. 0 stands for none. */
+const expiryAt = (offset: number, earliest = 0): number => (offset === 0 ? 0 : earliest + offset - 1);
+
+function* readSet(input: Scanner, type: number, visit?: Visit): Grammar {
+  const stringToken = visit === undefined ? Token.skippedString : Token.string;
+  const earliest = type === ValueType.setWithTtls ? yield* readTime(input) : undefined;
+  for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
+    const offset = earliest === undefined ? 0 : yield Token.length;
+    yield stringToken;
+    visit?.('set', [textOf(input), String(expiryAt(offset, earliest))]);
+  }
+}
+
+/** Parses a compact hash: all its fields, and then all its values. */
+function* readTemplateHash(input: Scanner, type: number, visit?: Visit): Grammar {
+  const hasListpack = (yield Token.length) === 0;
+  const fields = yield* hasListpack ? readListpack(input) : readStrings(input, yield Token.length);
+  // The listpack of the values begins with the ID of the template.
+  const values =
+    type === ValueType.hashTemplateListpack
+      ? (yield* readListpack(input)).slice(1)
+      : yield* readStrings(input, fields.length);
+  for (const [at, field] of fields.entries()) visit?.('hash', [field, values[at] ?? '', '0']);
+}
+
+function* readListpack(input: Scanner): Grammar<string[]> {
+  yield Token.string;
+  return listpack(input.bytes);
+}
+
+function* readStrings(input: Scanner, count: number): Grammar<string[]> {
+  const strings: string[] = [];
+  while (strings.length < count) {
+    yield Token.string;
+    strings.push(textOf(input));
+  }
+  return strings;
 }
 
 function* readHash(input: Scanner, type: number, visit?: Visit): Grammar {
@@ -132,7 +181,7 @@ function* readHash(input: Scanner, type: number, visit?: Visit): Grammar {
     const field = input.bytes;
     yield stringToken;
     const content = input.bytes;
-    let expiry = offset === 0 ? 0 : (earliest ?? 0) + offset - 1;
+    let expiry = expiryAt(offset, earliest);
     if (type === ValueType.valkeyHashWithTtls) expiry = Math.max(0, yield* readTime(input));
     visit?.('hash', [field.toString('latin1'), content.toString('latin1'), String(expiry)]);
   }
