@@ -63,12 +63,14 @@ export async function joinBackups(
 }
 
 /**
- * Merges each of the group's two-part backups (RDB plus later writes) into one file. Failures are warnings: the parts
- * stay restorable.
+ * Merges each two-part backup (RDB plus later writes) into one file, unless it names another group. Failures are
+ * warnings: the parts stay restorable.
  */
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
-  const backups = (await backupsIn(store).catch(() => [])).filter((one) => isOwn(context, one));
+  const backups = (await backupsIn(store).catch(() => [])).filter(
+    (one) => one.groupId === undefined || isOwn(context, one),
+  );
   // Skip a backup that has only its first part: the second may still be written.
   for (const parts of backups.filter((one) => hasTwoParts(one) && one.isFirstPart !== true)) {
     context.say(`joining the two parts of ${parts.id}`);
