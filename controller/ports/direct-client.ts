@@ -17,7 +17,9 @@ export type BulkCommand = readonly (string | Buffer)[];
 /** A bulk string, null, or the reply's line with its type character, such as `+OK`, `:1` or `-ERR …`. */
 export type BulkReply = Buffer | string | null;
 
-/** Pipelines commands with scalar replies. It never reconnects or resends. */
+/**
+ * Pipelines commands. An array reply is its line, such as `*2`, and then its elements. It never reconnects or resends.
+ */
 export interface BulkClient {
   /** One call at a time. Rejects if the connection fails, which leaves the outcome unknown. */
   send(commands: Iterable<BulkCommand>): Promise<BulkReply[]>;

@@ -1,10 +1,12 @@
 import { isUtf8 } from 'node:buffer';
+import { Readable } from 'node:stream';
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
 import { fromPayload, isSameLargeValue, isSameValue, sliceBytes } from '../rdb/stored-value.ts';
+import { type Dump, isRefusal, unread } from './bounded-dump.ts';
 import { type KeySelection, usingKeySource } from './key-source.ts';
-import { isRefusal, type LivePrimary, relativeSlackMs } from './live-primary.ts';
+import { type LivePrimary, relativeSlackMs } from './live-primary.ts';
 
 export interface Comparison {
   readonly compared: number;
@@ -13,6 +15,8 @@ export interface Comparison {
   readonly missing: KeyNames;
   readonly otherValue: KeyNames;
   readonly otherExpiry: KeyNames;
+  /** The keys that the primary has, but whose value was not read, since that might stall it. */
+  readonly notCompared: KeyNames;
 }
 
 /** Runs `diff`: compares saved keys with the primary's, and lists up to `maxNames` per kind. Throws UnderstudyError. */
@@ -36,16 +40,20 @@ export async function compareBatches(
     missing: new KeyNames(maxNames),
     otherValue: new KeyNames(maxNames),
     otherExpiry: new KeyNames(maxNames),
+    notCompared: new KeyNames(maxNames),
   };
   let hasAbsoluteExpiry: boolean | undefined;
-  for await (const batch of batches) {
-    const payloads = await primary.read('DUMP', batch);
+  for await (const [batch, payloads] of withLiveValues(batches, primary)) {
     const now = primary.now();
     const sameValued: Entry[] = [];
     for (const [index, entry] of batch.entries()) {
       const payload = payloads[index];
       if (hasExpired(entry, now)) {
         comparison.expired += 1;
+        continue;
+      }
+      if (payload === unread) {
+        comparison.notCompared.add(entry);
         continue;
       }
       comparison.compared += 1;
@@ -67,6 +75,14 @@ export async function compareBatches(
     for (const entry of primary.unexpired(changed)) comparison.otherExpiry.add(entry);
   }
   return comparison;
+}
+
+async function* withLiveValues(
+  batches: AsyncIterable<readonly Entry[]>,
+  primary: LivePrimary,
+): AsyncGenerator<readonly [readonly Entry[], readonly Dump[]]> {
+  // The stream parses the next batch while the primary works on this one.
+  for await (const batch of Readable.from(batches, { highWaterMark: 1 })) yield* primary.dumps(batch);
 }
 
 async function findOtherExpiries(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {

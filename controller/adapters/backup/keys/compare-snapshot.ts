@@ -8,7 +8,7 @@ import { batchesOf } from './key-source.ts';
 import { LiveKeys } from './live-keys.ts';
 import { LivePrimary } from './live-primary.ts';
 
-/** DUMP blocks the primary while it serializes a value, so larger ones than this are not compared. */
+/** A larger value in the snapshot is not compared, as decoding it would keep the controller busy. */
 const maxValueBytes = 16 * 1024 * 1024;
 
 /**
@@ -35,20 +35,26 @@ export async function compareSnapshot(
   signal.addEventListener('abort', close);
   try {
     await primary.connect();
-    const { compared, missing, otherValue, otherExpiry } = await compareBatches(smallEntries(), primary, 0);
+    const { compared, missing, otherValue, otherExpiry, notCompared } = await compareBatches(
+      smallEntries(),
+      primary,
+      0,
+    );
     const isKnownFormat = reader.end().keys !== undefined;
     // `open` checks the run ID. It comes last, to prove that Redis did not restart during the comparison.
     await server.open(primaryRunId);
     const libraries = await server.libraries();
     return {
-      keys: compared,
+      keys: compared + notCompared.count,
       primaryKeys: server.keys,
       missingKeys: missing.count,
       changedKeys: otherValue.count + otherExpiry.count,
       hasOtherFunctions: reader.libraries.some((code) => !libraries.includes(code)),
-      hasPrimaryMore: server.keys > compared - missing.count || libraries.length > reader.libraries.length,
+      hasPrimaryMore:
+        server.keys > compared + notCompared.count - missing.count ||
+        libraries.length > reader.libraries.length,
       isPrimaryUnchanged: !(await server.hasRunWrites()),
-      isIncomplete: !isKnownFormat || hasLargeValue || reader.hasModuleState,
+      isIncomplete: !isKnownFormat || hasLargeValue || notCompared.count > 0 || reader.hasModuleState,
     };
   } catch (cause) {
     // Replace the NOPERM message: it advises `--redis-user`, which applies only to CLI commands such as `diff`.

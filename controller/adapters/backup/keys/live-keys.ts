@@ -1,8 +1,8 @@
-import type { BulkClient, BulkReply, DirectClient } from '../../../ports/direct-client.ts';
+import type { BulkClient, BulkCommand, BulkReply, DirectClient } from '../../../ports/direct-client.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { countKeys, parseInfo } from '../../redis/probe/info.ts';
 import { emptyWrite } from '../../redis/probe/write-trial.ts';
-import { isRefusal } from './live-primary.ts';
+import { BoundedDump, isRefusal, unread } from './bounded-dump.ts';
 
 /** A batch aims at this many bytes of values, and starts small because their sizes are unknown. */
 const batchBytes = 4_000_000;
@@ -20,6 +20,13 @@ export interface Values {
   readonly isRelative: boolean;
 }
 
+function unlessRefused(command: string, replies: BulkReply[]): BulkReply[] {
+  // Report only the error code: the rest of the reply may contain a key name.
+  const code = replies.find(isRefusal)?.slice(1).split(' ')[0];
+  if (code !== undefined) throw new Error(`${command} was refused (${code})`);
+  return replies;
+}
+
 /**
  * Reads a running server's keys with SCAN and DUMP. Methods reject on an error reply, a lost connection or an abort.
  */
@@ -34,6 +41,8 @@ export class LiveKeys {
   #direct: DirectClient | undefined;
   #bulk: Promise<BulkClient> | undefined;
   #isRedis6 = false;
+  #isPrimary = true;
+  readonly #dump = new BoundedDump();
   /** The server's clock, less `performance.now()`. */
   #clockOffsetMs = Number.NaN;
   #scanCount = firstBatch;
@@ -50,6 +59,7 @@ export class LiveKeys {
     const info = parseInfo(String(await this.#call('INFO')));
     if (info.get('run_id') !== runId) throw new Error('the server has restarted');
     this.#isRedis6 = info.get('redis_version')?.startsWith('6.') === true;
+    this.#isPrimary = info.get('role') === 'master';
     this.#clockOffsetMs = Number(info.get('server_time_usec')) / 1000 - performance.now();
     const { keys, expiringHashes } = countKeys(info);
     this.keys = keys;
@@ -84,7 +94,7 @@ export class LiveKeys {
   }
 
   async values(keys: readonly Buffer[]): Promise<Values> {
-    const payloads = await this.read('DUMP', keys);
+    const payloads = await (this.#isPrimary ? this.#dumpGently(keys) : this.read('DUMP', keys));
     const isRelative = this.#isRedis6;
     const base = isRelative ? Date.now() : 0;
     const times = await this.read(isRelative ? 'PTTL' : 'PEXPIRETIME', keys);
@@ -96,15 +106,35 @@ export class LiveKeys {
     return { payloads, expiries, isRelative };
   }
 
+  /** Rejects rather than read a large key from a primary whose clients write, since DUMP would stall them. */
+  async #dumpGently(keys: readonly Buffer[]): Promise<BulkReply[]> {
+    const server = {
+      send: (commands: readonly BulkCommand[]) => this.#send(commands),
+      datasetBytes: async () =>
+        Number(/^used_memory_dataset:(\d+)/m.exec(String(await this.#call('INFO', 'memory')))?.[1]),
+    };
+    const payloads: BulkReply[] = [];
+    while (payloads.length < keys.length) {
+      const rest = keys.slice(payloads.length);
+      const dumps = await this.#dump.first(server, rest);
+      const large = rest.filter((_, at) => dumps[at] === unread);
+      if (large.length > 0 && (await this.hasRunWrites())) throw new Error('a key may be too large to read');
+      const others = (await this.read('DUMP', large)).values();
+      payloads.push(...dumps.map((dump) => (dump === unread ? (others.next().value ?? null) : dump)));
+    }
+    return unlessRefused('DUMP', payloads);
+  }
+
   /** Sends the command once for each argument, in one round trip. */
   async read(command: string, keys: readonly Buffer[]): Promise<BulkReply[]> {
+    return unlessRefused(command, await this.#send(keys.map((key) => [command, key])));
+  }
+
+  async #send(commands: readonly BulkCommand[]): Promise<BulkReply[]> {
     this.#signal.throwIfAborted();
     this.#bulk ??= this.#node.bulk?.();
-    const replies = await (await this.#bulk)?.send(keys.map((key) => [command, key]));
+    const replies = await (await this.#bulk)?.send(commands);
     if (replies === undefined) throw new Error('no access to keys');
-    // Report only the error code: the rest of the reply may contain a key name.
-    const code = replies.find(isRefusal)?.toString().slice(1).split(' ')[0];
-    if (code !== undefined) throw new Error(`${command} was refused (${code})`);
     return replies;
   }
 

@@ -5,9 +5,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { backupFailure, failureAt } from '../failures.ts';
 import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
 import { limitOf } from '../server-facts.ts';
-
-export const isRefusal = (reply: BulkReply | undefined): boolean =>
-  typeof reply === 'string' && reply[0] === '-';
+import { BoundedDump, type Dump, isRefusal } from './bounded-dump.ts';
 
 /** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
 export const relativeSlackMs = 1_000;
@@ -36,6 +34,7 @@ export class LivePrimary {
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #login: OtherLogin | undefined;
   readonly #sessions = new Map<OtherLogin | undefined, Session>();
+  readonly #dump = new BoundedDump();
   #clockOffsetMs = Date.now() - performance.now();
 
   constructor(node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>, login?: OtherLogin) {
@@ -64,14 +63,48 @@ export class LivePrimary {
   async sendEach(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
     const database = entries[0]?.database;
     if (database === undefined) return [];
-    const session = await this.#session(this.#login);
-    // SELECT is not pipelined: if it were refused, the commands would run in the wrong database.
-    if (database !== session.database) {
-      const [reply] = await this.#send(session, [['SELECT', String(database)]]);
-      if (reply !== '+OK') throw this.refusalError(`SELECT ${database}`, reply);
-      session.database = database;
+    return this.#send(await this.#sessionIn(database), commandsFor(entries, command));
+  }
+
+  /** Runs the commands in MULTI and EXEC, and returns their replies. Throws if the server ran none of them. */
+  async transaction(database: number, commands: readonly BulkCommand[]): Promise<BulkReply[]> {
+    const session = await this.#sessionIn(database);
+    // MULTI is not pipelined: if it were refused, the commands would run one by one.
+    const [began] = await this.#send(session, [['MULTI']]);
+    if (began !== '+OK') throw this.refusalError('MULTI', began);
+    const replies = await this.#send(session, [...commands, ['EXEC']]);
+    const refusedAt = replies.slice(0, commands.length + 1).findIndex(isRefusal);
+    if (refusedAt >= 0)
+      throw this.refusalError(String(commands[refusedAt]?.[0] ?? 'EXEC'), replies[refusedAt]);
+    return replies.slice(commands.length + 1);
+  }
+
+  /** Yields the entries in slices, each with the live values. Throws on an error reply. */
+  async *dumps(entries: readonly Entry[]): AsyncGenerator<readonly [readonly Entry[], readonly Dump[]]> {
+    const server = {
+      send: async (commands: readonly BulkCommand[]) =>
+        this.#send(await this.#sessionIn(entries[0]?.database ?? 0), commands),
+      datasetBytes: () => this.datasetBytes(),
+    };
+    for (let rest = entries; rest.length > 0;) {
+      const dumps = await this.#dump.first(
+        server,
+        rest.map(({ key }) => key),
+      );
+      const refused = dumps.find(isRefusal);
+      if (refused !== undefined) throw this.refusalError('DUMP', refused);
+      yield [rest.slice(0, dumps.length), dumps];
+      rest = rest.slice(dumps.length);
     }
-    return this.#send(session, commandsFor(entries, command));
+  }
+
+  /** False if `dumps` has found that the user may not run MEMORY USAGE. */
+  get canMeasure(): boolean {
+    return this.#dump.canMeasure;
+  }
+
+  async datasetBytes(): Promise<number> {
+    return (await this.info())('used_memory_dataset');
   }
 
   /** Runs a read command for each key, and throws on an error reply. */
@@ -116,6 +149,16 @@ export class LivePrimary {
 
   close(): void {
     for (const { client } of this.#sessions.values()) client.close();
+  }
+
+  async #sessionIn(database: number): Promise<Session> {
+    const session = await this.#session(this.#login);
+    if (database === session.database) return session;
+    // SELECT is not pipelined: if it were refused, the commands would run in the wrong database.
+    const [reply] = await this.#send(session, [['SELECT', String(database)]]);
+    if (reply !== '+OK') throw this.refusalError(`SELECT ${database}`, reply);
+    session.database = database;
+    return session;
   }
 
   async #session(login: OtherLogin | undefined): Promise<Session> {

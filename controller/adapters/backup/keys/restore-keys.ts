@@ -1,12 +1,16 @@
 import { forCount, plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
+import type { BulkCommand, BulkReply } from '../../../ports/direct-client.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { backupFailure } from '../failures.ts';
 import type { Entry } from '../rdb/read-rdb.ts';
 import { toPayload } from '../rdb/stored-value.ts';
+import { maxKeyBytes } from './bounded-dump.ts';
 import { type KeySelection, type KeySource, usingKeySource } from './key-source.ts';
 import type { LivePrimary } from './live-primary.ts';
+import { replaceKey, slowToFree } from './replace-key.ts';
+import { isRestoredInParts, restoreInParts } from './restore-in-parts.ts';
 
 export interface RestoredKeys {
   restored: number;
@@ -27,6 +31,8 @@ interface Restore {
 
 /** An allowance for the bytes of a RESTORE command other than its key and value. */
 const commandBytes = 128;
+/** The limit for a value that cannot be written in parts, such as a stream. It stalls the primary for about 0.5 s. */
+const maxWholeBytes = 4 * maxKeyBytes;
 
 /** Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so far. */
 export async function restoreKeys(
@@ -72,12 +78,10 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
     if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
     database = batch[0]?.database ?? 0;
     const unexpired = primary.unexpired(batch);
-    const oversized = unexpired.filter(({ key, body }) => key.length + body.length + commandBytes > limit);
+    const oversized = unexpired.filter((entry) => whyTooLarge(entry, primary.name, limit) !== undefined);
     const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
-      throw backupFailure(
-        `${terminalText(tooLarge.key)} has ${formatBytes(tooLarge.body.length)}, and ${primary.name} accepts at most ${formatBytes(limit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`,
-      );
+      throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(tooLarge, primary.name, limit)}`);
     if (guard === undefined) continue;
     const newEntries = await missingOn(primary, unexpired);
     growth += memoryOf(newEntries);
@@ -85,6 +89,16 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
   }
   await guard?.requireRoom(growth + margin);
   return total;
+}
+
+function whyTooLarge(entry: Entry, primary: string, argumentLimit: number): string | undefined {
+  const { key, body, memoryBytes } = entry;
+  if (isRestoredInParts(entry)) return undefined;
+  if (memoryBytes > maxWholeBytes)
+    return `has about ${formatBytes(memoryBytes)}, and its type cannot be written in parts, so ${primary} would stall while it loads it. Select other keys, or restore all data.`;
+  return key.length + body.length + commandBytes > argumentLimit
+    ? `has ${formatBytes(body.length)}, and ${primary} accepts at most ${formatBytes(argumentLimit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`
+    : undefined;
 }
 
 async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promise<Entry[]> {
@@ -100,12 +114,36 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<
   counts.expired += batch.length - unexpired.length;
   counts.kept += unexpired.length - entries.length;
   await guard?.requireRoom(memoryOf(entries) + marginOf(entries));
+  const slow = replace ? await slowToFree(primary, entries) : new Set<Entry>();
+  const { single = [], pipelined = [] } = Object.groupBy(entries, (entry) =>
+    slow.has(entry) || isRestoredInParts(entry) ? 'single' : 'pipelined',
+  );
+  await write(restore, pipelined, () =>
+    primary.sendEach(pipelined, (entry) => restoreCommand(entry, replace)),
+  );
+  for (const entry of single)
+    await write(restore, [entry], async () =>
+      isRestoredInParts(entry)
+        ? [await restoreInParts(primary, entry, replace)]
+        : replaceKey(primary, entry, [restoreCommand(entry, false)]),
+    );
+}
+
+function restoreCommand(entry: Entry, replace: boolean): BulkCommand {
+  const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), toPayload(entry), 'ABSTTL'];
+  if (replace) command.push('REPLACE');
+  return command;
+}
+
+/** Counts the outcomes of `send`, which returns one reply for each entry. Throws the first refusal. */
+async function write(
+  restore: Restore,
+  entries: readonly Entry[],
+  send: () => Promise<BulkReply[]>,
+): Promise<void> {
+  const { primary, counts } = restore;
   restore.inFlight = entries.length;
-  const replies = await primary.sendEach(entries, (entry) => {
-    const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), toPayload(entry), 'ABSTTL'];
-    if (replace) command.push('REPLACE');
-    return command;
-  });
+  const replies = await send();
   restore.inFlight = 0;
   let failure: UnderstudyError | undefined;
   entries.forEach(({ key }, index) => {

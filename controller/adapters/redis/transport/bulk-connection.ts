@@ -55,7 +55,7 @@ export class BulkConnection implements BulkClient {
   async #receive(count: number): Promise<BulkReply[]> {
     const replies: BulkReply[] = [];
     let buffer: Buffer = Buffer.alloc(0);
-    for (let at = 0; replies.length < count;) {
+    for (let at = 0, expected = count; replies.length < expected;) {
       const lineEnd = endOfLine(buffer, at);
       const isBulk = lineEnd > 0 && buffer[at] === dollar;
       const length = isBulk ? Number(textOf(buffer, at + 1, lineEnd - 2)) : -1;
@@ -67,6 +67,7 @@ export class BulkConnection implements BulkClient {
         at = 0;
         continue;
       }
+      if (buffer[at] === star) expected += Math.max(0, Number(textOf(buffer, at + 1, end - 2)));
       if (isBulk) replies.push(length < 0 ? null : buffer.subarray(lineEnd, end - 2));
       else replies.push(textOf(buffer, at, end - 2));
       at = end;

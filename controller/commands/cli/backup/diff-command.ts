@@ -1,5 +1,7 @@
 import { forCount, plural } from '../../../../crd/plural.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
+import { maxKeyBytes } from '../../../adapters/backup/keys/bounded-dump.ts';
 import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compare-keys.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
@@ -17,15 +19,22 @@ export async function diffCommand(
   options: CopyOptions,
 ): Promise<ExitCode> {
   const { keys = '*', json = false } = options;
-  const { id, name, result } = await usingKeysOfCopy(terminal, access, options, (selection, primary) =>
-    compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : maxShown),
+  const { id, name, result } = await usingKeysOfCopy(
+    terminal,
+    access,
+    options,
+    async (selection, primary) => ({
+      ...(await compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : maxShown)),
+      canMeasure: primary.canMeasure,
+    }),
   );
-  const { compared, expired, missing, otherValue, otherExpiry } = result;
+  const { compared, expired, missing, otherValue, otherExpiry, notCompared, canMeasure } = result;
   if (json) {
     const lists = {
       missing: paged(missing),
       other: paged(otherValue, otherExpiry),
       otherExpiry: paged(otherExpiry),
+      notCompared: paged(notCompared),
     };
     return printPaged(terminal, {
       code: ExitCode.done,
@@ -39,6 +48,8 @@ export async function diffCommand(
   ];
   const lines = [
     ...differences,
+    ...keyLines(`${name} has, but diff did not compare,`, notCompared),
+    ...(notCompared.count === 0 ? [] : [whyNotCompared(name, canMeasure)]),
     ...(expired === 0
       ? []
       : [`${plural(expired, 'key')} of ${id} ${forCount(expired, 'has', 'have')} expired.`]),
@@ -51,15 +62,20 @@ export async function diffCommand(
     const restore = storeCommand(access, options.to, 'restore', id, '--keys', 'PATTERN');
     lines.push(`A missing key may have been deleted on purpose. To copy missing keys back, run: ${restore}`);
   }
-  if (differences.length === 0)
+  if (differences.length === 0 && (compared > 0 || notCompared.count === 0))
     lines.push(
       compared === 0
         ? `${id} has no such keys (${keys}), so nothing was compared.`
-        : `${name} has ${forCount(compared, 'that key', `these ${plural(compared, 'key')}`)} of ${id}, with the same value.`,
+        : `${name} has ${notCompared.count > 0 ? plural(compared, 'other key') : forCount(compared, 'that key', `these ${plural(compared, 'key')}`)} of ${id}, with the same value.`,
     );
-  terminal.out(`${lines.join('\n')}\n`, differences.length > 0);
+  terminal.out(`${lines.join('\n')}\n`, differences.length + notCompared.count > 0);
   return ExitCode.done;
 }
+
+const whyNotCompared = (primary: string, canMeasure: boolean): string =>
+  canMeasure
+    ? `Reading a key of more than ${formatBytes(maxKeyBytes)} would stall ${primary}.`
+    : `Reading a large key would stall ${primary}, and this Redis user may not measure keys. Grant it +memory|usage, or pass another user, with its password in $REDISCLI_AUTH: --redis-user default`;
 
 function keyLines(what: string, names: KeyNames): string[] {
   if (names.count === 0) return [];
