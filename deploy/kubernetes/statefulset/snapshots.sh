@@ -73,7 +73,6 @@ serve() {
   done
 }
 
-umask 077
 mkdir -p "$folder" && cd "$folder" || exit
 # A random password with which these scripts log in to the sidecar's Redis. Unlike the group's password, it
 # never changes while they run. follow-secrets.sh adds the group's, for the controller.

@@ -137,3 +137,28 @@ for (const appendonly of ['no', 'yes'] as const) {
     assert.match(await pods[0].cli('info', 'replication'), /connected_slaves:1\s/);
   });
 }
+
+test('a copy under the same name in another cluster does not replicate from the original', async (t) => {
+  const options = { primary: 0, appendonly: 'no' } as const;
+  const { network, pods } = await groupOfPods(t, options);
+  await writeEverywhere(pods[0], pods, 'copied');
+  await isSaved(pods[1], /^replicaof 192/m);
+  const copies = [
+    await network.pod(0, { namespace: 'staging' }),
+    await network.pod(1, { namespace: 'staging', isBusyBox: true }),
+  ] as const;
+  for (const [at, copy] of copies.entries()) {
+    const source = pods[at] ?? assert.fail();
+    await source.cli('save');
+    copy.restoreVolumeOf(source);
+    // One network cannot have a name twice, so the file gets the copy's name.
+    const config = String(readFileSync(copy.file('data/redis.conf')));
+    copy.write('data/redis.conf', config.replaceAll(source.host, copy.host));
+  }
+  await writeEverywhere(pods[0], pods, 'production');
+  await startPods(copies);
+  assert.equal((await copies[1].cli('role')).split('\n')[1], copies[1].host);
+  await manage(network, copies, options).settled();
+  for (const copy of copies) assert.equal(await copy.cli('keys', '*'), 'copied');
+  assert.match(await pods[0].cli('info', 'replication'), /connected_slaves:1\s/);
+});

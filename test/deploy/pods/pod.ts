@@ -209,6 +209,12 @@ export class Pod {
     await Promise.all(running.map((container) => once(container, 'exit')));
   }
 
+  /** Kills its Redis container. */
+  async kill(): Promise<void> {
+    process.kill(this.firstPid || assert.fail('it has no process yet'), 'SIGKILL');
+    await once(this.#redis ?? assert.fail(), 'exit');
+  }
+
   get firstPid(): number {
     return firstProcess(this.#redis);
   }

@@ -22,9 +22,11 @@
 # Reads: the Secrets that are mounted at /auth and /tls.
 # Sets: $config (Redis's config file), $password_file, $transport (this pod's) and $saved_name (is_copy).
 #   POSIX sh has no local variables, so the functions also overwrite $up, $self, $pod, $number, $saved,
-#   $mounted and $theirs.
+#   $mounted, $theirs and $file.
 config=/data/redis.conf password_file=/auth/password
 if [ -d /tls/ ]; then transport=tls; else transport=plain; fi
+# The files on the volume hold the password and all data. Redis inherits this.
+umask 077
 
 # Prints the uptime in whole seconds. Timeouts use it, because the wall clock may be set.
 uptime_seconds() { read -r up _ </proc/uptime && echo "${up%.*}"; }
@@ -46,9 +48,27 @@ is_copy() {
     [ "${saved_name:-$self}" != "$self" ]
 }
 
+# Returns 0 if Redis must not load its AOF, although the config file asks for one: dump.rdb has the data, and
+# the AOF is missing or stale. Redis was then killed while it wrote a first AOF, or one after a full resync.
+is_aof_unfinished() {
+  [ -s /data/dump.rdb ] || return 1
+  # Redis 6.2 has this one file, which is empty until the AOF is complete.
+  [ ! -s /data/appendonly.aof ] || return 1
+  # Later versions write the manifest last.
+  [ -e /data/appendonlydir/appendonly.aof.manifest ] || return 0
+  # They append to the temporary file only while the files of the manifest no longer get the writes.
+  for file in /data/appendonlydir/appendonly.aof*; do
+    # shellcheck disable=SC3013 # dash and ash have -nt
+    [ /data/appendonlydir/temp-appendonly.aof.incr -nt "$file" ] && [ /data/dump.rdb -nt "$file" ] || return 1
+  done
+}
+
+# Returns 0 if Redis is to start from its AOF, and 1 if from dump.rdb.
+starts_from_aof() { grep -qix 'appendonly yes' "$config" && ! is_aof_unfinished; }
+
 # Replaces the config file atomically. Returns non-zero if it cannot.
 replace_config() { # TEXT
-  (umask 077 && printf '%s\n' "$1" >"$config.new") && sync "$config.new" && mv "$config.new" "$config"
+  printf '%s\n' "$1" >"$config.new" && sync "$config.new" && mv "$config.new" "$config"
 }
 
 # Prints the password in the Secret.

@@ -52,7 +52,7 @@ require_checkable() { # FILE...
 
 # Creates $aside, and moves those of the files that exist into it.
 set_aside() { # FILE...
-  (umask 077 && mkdir -p "$aside")
+  mkdir -p "$aside"
   for file; do [ ! -e "$file" ] || mv "$file" "$aside"; done
 }
 
@@ -187,7 +187,7 @@ recover_aof() {
 }
 
 cd /data/
-if ! grep -qix 'appendonly yes' "$config"; then recover_rdb
+if ! starts_from_aof; then recover_rdb
 elif [ -d appendonlydir ]; then recover_aof
 elif [ -e appendonly.aof ]; then recover_single_aof
 else exit 1; fi
