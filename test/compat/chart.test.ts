@@ -50,39 +50,52 @@ function mustBeEqual(objects: Rendered): unknown[] {
   ];
 }
 
-const cases: Readonly<Record<string, object>> = {
-  'the defaults': {},
-  'every value': {
-    replicas: 3,
-    appendonly: true,
-    maxmemory: '1GB',
-    resources: { requests: { memory: '3Gi' }, limits: { cpu: 2, memory: '4Gi' } },
-    storage: { size: '10Gi', className: 'fast' },
-    image: 'own.example/valkey:9',
-    imagePullSecrets: [{ name: 'pull' }],
-    existingSecret: 'own',
-    clusterDomain: 'example.org',
-    global: { team: 'data' },
-    spec: {
-      primary: 'shop-2',
-      failover: { mode: 'Manual' },
-      divergedData: { policy: 'Discard' },
-      redis: { auth: { keepFormerSeconds: 0 }, config: { save: '', 'repl-backlog-size': 10_000_000 } },
+/** The values, and the setting `appendonly` if it is not "yes". */
+const cases: Readonly<Record<string, readonly [object, 'no'?]>> = {
+  'the defaults': [{}],
+  'every value': [
+    {
+      replicas: 3,
+      appendonly: true,
+      maxmemory: '1GB',
+      resources: { requests: { memory: '3Gi' }, limits: { cpu: 2, memory: '4Gi' } },
+      storage: { size: '10Gi', className: 'fast' },
+      image: 'own.example/valkey:9',
+      imagePullSecrets: [{ name: 'pull' }],
+      existingSecret: 'own',
+      clusterDomain: 'example.org',
+      global: { team: 'data' },
+      spec: {
+        primary: 'shop-2',
+        failover: { mode: 'Manual' },
+        divergedData: { policy: 'Discard' },
+        redis: { auth: { keepFormerSeconds: 0 }, config: { save: '', 'repl-backlog-size': 10_000_000 } },
+      },
     },
-  },
-  'a number of bytes': { maxmemory: 268_435_456 },
-  'the most that the default volume holds': { maxmemory: '1gb', resources: { requests: { memory: '2Gi' } } },
-  'no limit and no requests': { maxmemory: 0, resources: { requests: null } },
-  'a request below maxmemory': { resources: { requests: { memory: '128Mi' } } },
-  'settings that replace values': { spec: { redis: { config: { maxmemory: '0', appendonly: 'yes' } } } },
+  ],
+  'a number of bytes': [{ maxmemory: 268_435_456 }],
+  'no AOF, and the most that the default volume then holds': [
+    {
+      maxmemory: '1gb',
+      resources: { requests: { memory: '2Gi' } },
+      spec: { redis: { config: { appendonly: 'no' } } },
+    },
+    'no',
+  ],
+  'a cache': [{ spec: { redis: { config: { save: '' } } } }, 'no'],
+  'no limit and no requests': [{ maxmemory: 0, resources: { requests: null } }],
+  'a request below maxmemory': [{ resources: { requests: { memory: '128Mi' } } }],
+  'settings that replace values': [{ spec: { redis: { config: { maxmemory: '0', appendonly: 'yes' } } } }],
 };
 
 for (const [release, { released, reused }] of charts)
-  for (const [name, values] of Object.entries(cases))
+  for (const [name, [values, appendonly = 'yes']] of Object.entries(cases))
     test(`the Redis chart renders what ${release} did for ${name}`, () => {
       const renderWith = (chart: string): Rendered =>
         withoutContents(render(values, { name: 'shop', chart }));
       const before = renderWith(released);
+      // The one default that has changed.
+      Object.assign(before.FailoverGroup.spec.redis.config, { appendonly });
       for (const now of [redisChart, reused].map(renderWith)) {
         assert.partialDeepStrictEqual(now, before);
         assert.deepEqual(mustBeEqual(now), mustBeEqual(before));

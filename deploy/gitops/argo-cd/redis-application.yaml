@@ -17,7 +17,7 @@ spec:
         maxmemory: 256mb
         # You create it. The chart would make up another password each time it is rendered.
         existingSecret: redis-password
-        # Of the first volumes: allow four times maxmemory. To grow them, expand their claims.
+        # Of the first volumes: allow six times maxmemory. To grow them, expand their claims.
         storage: { size: 2Gi }
         # Commit another pod's name to switch over.
         spec: { primary: redis-0 }

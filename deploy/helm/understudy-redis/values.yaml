@@ -7,8 +7,9 @@ fullnameOverride: ""
 # The number of pods.
 replicas: 2
 
-# With an append-only file, a crash of all pods loses about a second of writes instead of a minute.
-appendonly: false
+# With an append-only file (AOF), a crash of all pods loses about a second of writes instead of a minute.
+# By default there is one, unless spec.redis.config.save is "", which makes a cache. true or false overrides that.
+appendonly: null
 
 # Like 512mb or 1Gi. A bare number is bytes, and 0 is no limit. A quarter, at most 64mb, goes to the replication backlog.
 maxmemory: 256mb
@@ -18,7 +19,8 @@ resources:
 
 # For each pod: Redis's files and its preserved snapshots. Kubernetes cannot change these for an existing StatefulSet.
 storage:
-  # Defaults at install to 2Gi, or to four times a maxmemory above 1gb. Set it with Argo CD, which cannot see the installed size.
+  # Defaults at install to six times maxmemory, and at least 2Gi. Without an AOF, to 2Gi or four times a maxmemory above 1gb.
+  # Set it with Argo CD, which cannot see the installed size.
   # To grow the volumes later, expand their claims.
   size: ""
   # Defaults to the cluster's default class.
@@ -113,3 +115,6 @@ initContainers: []
 extraVolumes: []
 # Of the Redis container.
 extraVolumeMounts: []
+
+# Do not set this. The templates recognize by it whether `helm upgrade --reuse-values` has kept earlier defaults.
+defaultsVersion: 2

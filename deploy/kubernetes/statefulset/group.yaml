@@ -26,6 +26,7 @@ spec:
           key: password
           name: redis-auth
     config:
+      appendonly: "yes"
       maxmemory: 256mb
       repl-backlog-size: 64mb
       save: 60 1

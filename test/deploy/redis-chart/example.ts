@@ -14,8 +14,6 @@ const omitted: ReadonlySet<string> = new Set([
   'app.kubernetes.io/instance',
   // Kustomize sets it.
   'namespace',
-  // Applying the example must not switch off an append-only file that somebody has switched on.
-  'appendonly',
 ]);
 
 function textOf(document: Document): string {

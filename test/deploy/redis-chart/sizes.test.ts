@@ -19,14 +19,19 @@ function sizesOf(values: object): unknown[] {
 test('the backlog, the memory request and the volume follow maxmemory', () => {
   for (const [maxmemory, sizes] of [
     ['64mb', ['64mb', '16mb', '384Mi', '2Gi']],
-    ['4gb', ['4gb', '64mb', '8448Mi', '16Gi']],
-    ['1Gi', ['1gb', '64mb', '2304Mi', '2Gi']],
-    ['1.5Gi', ['1536mb', '64mb', '3328Mi', '6Gi']],
+    ['4gb', ['4gb', '64mb', '8448Mi', '24Gi']],
+    ['1Gi', ['1gb', '64mb', '2304Mi', '6Gi']],
+    ['1.5Gi', ['1536mb', '64mb', '3328Mi', '9Gi']],
     ['100M', ['100M', '24mb', '448Mi', '2Gi']],
-    [2 ** 32, ['4294967296', '64mb', '8448Mi', '16Gi']],
+    [2 ** 32, ['4294967296', '64mb', '8448Mi', '24Gi']],
     [0, ['0', '64mb', '768Mi', '2Gi']],
   ] as const)
     assert.deepEqual(sizesOf({ maxmemory }), sizes);
+});
+
+test('without an AOF, the volume needs room only for snapshots', () => {
+  assert.equal(sizesOf({ maxmemory: '1gb', appendonly: false })[3], '2Gi');
+  assert.equal(sizesOf({ maxmemory: '4gb', ...config({ save: '' }) })[3], '16Gi');
 });
 
 test('maxmemory in the spec wins, and is counted', () => {

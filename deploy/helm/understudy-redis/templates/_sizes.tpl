@@ -69,8 +69,9 @@
 {{- end -}}
 
 {{- /* The volume holds a snapshot, the next one while it is written, and preserved ones. Its template cannot change. */ -}}
-{{- /* Argo CD cannot see the installed size, so it stays 2Gi for as long as two snapshots fit. */ -}}
 {{- $gib := le $mib 1024 | ternary 2 (divf $mib 256 | ceil | int64) -}}
+{{- /* An AOF adds its base, as much again of appends, and the next base during a rewrite. */ -}}
+{{- if ne (include "understudy-redis.wantedAof" .) "no" }}{{ $gib = divf (mul $mib 6) 1024 | ceil | int64 | max 2 }}{{ end -}}
 {{- $volume := dict "size" (printf "%dGi" $gib) "className" "" -}}
 {{- range ((include "understudy-redis.live" . | fromJson).set.spec).volumeClaimTemplates -}}
   {{- $volume = dict "size" .spec.resources.requests.storage "className" (.spec.storageClassName | default "") -}}
@@ -78,4 +79,30 @@
 {{- range $key, $value := .Values.storage }}{{ with $value }}{{ $_ := set $volume $key . }}{{ end }}{{ end -}}
 
 {{- dict "field" $field "maxmemory" $maxmemory "bytes" (toString $bytes) "backlog" $backlog "resources" $resources "volume" $volume | toJson -}}
+{{- end -}}
+
+{{/*
+Arguments: root, bytes. The first pod whose volume is smaller, with that size and the remedy, as JSON. Claims can be expanded, so
+only they tell the size. Without a cluster, as under Argo CD, there is not even an empty list, and no pod is named.
+*/}}
+{{- define "understudy-redis.volumeBelow" -}}
+{{- $root := first . -}}
+{{- $bytes := last . -}}
+{{- $first := (include "understudy-redis.sizes" $root | fromJson).volume.size -}}
+{{- $found := dict -}}
+{{- if lt (include "understudy-redis.quantity" $first | int64) $bytes -}}
+  {{- with lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace "" -}}
+    {{- $claimed := dict -}}
+    {{- range .items }}{{ $_ := set $claimed .metadata.name .spec.resources.requests.storage }}{{ end -}}
+    {{- range include "understudy-redis.pods" $root | fromYamlArray | reverse -}}
+      {{- $claim := print "data-" . -}}
+      {{- $size := get $claimed $claim | default $first -}}
+      {{- if lt (include "understudy-redis.quantity" $size | int64) $bytes -}}
+        {{- $remedy := hasKey $claimed $claim | ternary (print "Expand the claim " $claim) "Raise storage.size" -}}
+        {{- $found = dict "pod" . "size" $size "remedy" $remedy -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $found -}}
 {{- end -}}

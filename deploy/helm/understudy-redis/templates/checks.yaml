@@ -115,19 +115,9 @@
     {{- end }}
   {{- end }}
 
-  {{- /* Claims can be expanded, so only they tell the size. Without a cluster, as under Argo CD, there is not even an empty list. */}}
-  {{- if and $isNew (lt (include "understudy-redis.quantity" $sizes.volume.size | int64) $bytes) }}
-    {{- with lookup "v1" "PersistentVolumeClaim" $namespace "" }}
-      {{- $claimed := dict }}
-      {{- range .items }}{{ $_ := set $claimed .metadata.name .spec.resources.requests.storage }}{{ end }}
-      {{- range $pods }}
-        {{- $claim := print "data-" . }}
-        {{- $size := get $claimed $claim | default $sizes.volume.size }}
-        {{- if lt (include "understudy-redis.quantity" $size | int64) $bytes }}
-          {{- $remedy := hasKey $claimed $claim | ternary (print "Expand the claim " $claim) "Raise storage.size" }}
-          {{- fail (printf "%s, but the volume of %s has %s and could not hold a snapshot. %s to four times maxmemory%s, or lower maxmemory." $subject . $size $remedy $andRequest) }}
-        {{- end }}
-      {{- end }}
+  {{- if $isNew }}
+    {{- with include "understudy-redis.volumeBelow" (list . $bytes) | fromJson }}
+      {{- fail (printf "%s, but the volume of %s has %s and could not hold a snapshot. %s to six times maxmemory%s, or lower maxmemory." $subject .pod .size .remedy $andRequest) }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -16,7 +16,7 @@
 {{- end }}
 
 {{- $redis := dict "auth" (dict "passwordFrom" (dict "secret" (include "understudy-redis.password" . | fromYaml))) }}
-{{- $_ := set $redis "config" (dict "save" "60 1" "appendonly" (.Values.appendonly | default false | ternary "yes" "no")) }}
+{{- $_ := set $redis "config" (dict "save" "60 1" "appendonly" (include "understudy-redis.aof" .)) }}
 {{- /* The start script keeps every module and user in redis.conf, so a rewrite is safe. */}}
 {{- $_ := set $redis "configRewrite" "Always" }}
 {{- if (.Values.tls).enabled }}

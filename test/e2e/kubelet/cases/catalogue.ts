@@ -9,6 +9,7 @@ import {
   smallMaxmemory,
   startSettings,
 } from './edits.ts';
+import { firstAof, killedInFirstAof, killedInRollout } from './first-aof.ts';
 import { drainedNode, lostNode, partitionOfPrimary, partitionOfThree, partitionWithLeader } from './nodes.ts';
 import { apiAway, noController, recoveredKey, unreachableDns } from './outages.ts';
 import {
@@ -86,14 +87,22 @@ export const first: Lane = {
 export const sideBySide: readonly Lane[] = [
   { kind: releasedChart, events: { upgrade: chartUpgrade } },
   { kind: releasedExample, events: { upgrade: exampleUpgrade } },
+  ...Object.entries({
+    'first-aof': firstAof,
+    'killed-in-first-aof': killedInFirstAof,
+    'killed-in-rollout': killedInRollout,
+  }).map(([name, event]) => ({
+    kind: { ...releasedChart, name },
+    events: { [name]: event },
+  })),
   {
     kind: fromChart('tls', tlsValues),
     events: { 'tls-renewal': tlsRenewal, 'tls-turned-off': tlsTurnedOff },
   },
   { kind: fromChart('plain'), events: { 'tls-turned-on': tlsTurnedOn, eviction } },
   { kind: fromChart('slow'), events: { 'restarted-sidecar': restartedSidecar, 'slow-reload': slowReload } },
-  { kind: fromChart('rdb'), events: { ...table, 'both-deleted': bothDeleted } },
-  { kind: fromChart('aof', { appendonly: true }), events: { ...table, 'damaged-aof': damagedAof } },
+  { kind: fromChart('rdb', { appendonly: false }), events: { ...table, 'both-deleted': bothDeleted } },
+  { kind: fromChart('aof'), events: { ...table, 'damaged-aof': damagedAof } },
   {
     kind: fromChart('edited'),
     events: { scaling, 'scaled-down-primary': scaledDownPrimary, 'other-secret': otherSecret },
