@@ -28,6 +28,7 @@ interface HttpContext {
   readonly directory: Directory;
   readonly log: Log;
   readonly listen?: Listen;
+  readonly remotePageRefusal?: HttpHandlers['remotePageRefusal'];
   /** Absent: the web UI is read-only. */
   readonly requests?: PageRequests;
 }
@@ -52,6 +53,7 @@ export function httpSide(options: HttpOptions, context: HttpContext): HttpSide {
   const handlers: HttpHandlers = {
     whyNotReady,
     hostNames: options.httpHost,
+    remotePageRefusal: context.remotePageRefusal,
     metrics: () => metrics.page(),
     health: (url) => healthAnswer(context.directory, url),
     page: (request, response) => page.answer(request, response),

@@ -18,6 +18,8 @@ export interface HttpHandlers {
   readonly health?: (url: string) => Promise<HealthAnswer | undefined>;
   /** The web UI's handler for all other requests; false if it does not handle this one. */
   readonly page?: (request: IncomingMessage, response: ServerResponse) => Promise<boolean>;
+  /** If set, the web UI is served only over loopback, and any other client gets this text. */
+  readonly remotePageRefusal?: string | undefined;
   /** Further names that the Host header may have. */
   readonly hostNames?: readonly string[] | undefined;
 }
@@ -72,7 +74,7 @@ async function serverWith(
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
-  { whyNotReady, metrics, health, page }: HttpHandlers,
+  { whyNotReady, metrics, health, page, remotePageRefusal }: HttpHandlers,
   policy: HostPolicy,
 ): Promise<void> {
   const sendText = (status: number, text: string): void =>
@@ -97,9 +99,14 @@ async function answer(
   if (path === '/metrics') {
     const { type, text } = await metrics();
     response.writeHead(200, { 'content-type': type }).end(text);
-  } else if ((await page?.(request, response)) !== true)
+  } else if (remotePageRefusal !== undefined && !isLocalClient(request)) sendText(403, remotePageRefusal);
+  else if ((await page?.(request, response)) !== true)
     sendText(404, 'not found: use /, /healthz, /readyz or /metrics');
 }
+
+/** Not all of 127.0.0.0/8 counts: Istio's sidecar forwards the requests of other pods from 127.0.0.6. */
+const isLocalClient = ({ socket }: IncomingMessage): boolean =>
+  ['127.0.0.1', '::ffff:127.0.0.1', '::1'].includes(socket.remoteAddress ?? '');
 
 // The Host check prevents DNS rebinding: a site points its own name here, and reads the web UI through a
 // visitor's browser.

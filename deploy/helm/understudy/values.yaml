@@ -101,7 +101,7 @@ hostAliases: []
 dnsPolicy: ""
 dnsConfig: {}
 
-# More options of `understudy run`.
+# More options of `understudy run`, such as --http-public, with which an Ingress and every pod may open the web UI.
 extraArgs: []
 extraEnv: []
 extraEnvFrom: []

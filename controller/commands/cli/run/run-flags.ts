@@ -45,6 +45,10 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
       ).conflicts('kubernetes'),
     )
     .option('--http-host <name,...>', 'public DNS names under which the web UI may be opened', hostNames)
+    .option(
+      '--http-public',
+      'with --kubernetes: serve the web UI without a login to every pod, and not only to kubectl port-forward',
+    )
     .option('--http-cert-from <file>', 'serve HTTPS with the certificate and key in this PEM file')
     .option(
       '--sentinel <host:port>',

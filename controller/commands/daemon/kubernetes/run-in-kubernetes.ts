@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { commandLine, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import type { Finding } from '../../../../reconcilers/reasons.ts';
 import { logElection } from '../../../adapters/leadership/election.ts';
 import type { Log } from '../../../adapters/log/log.ts';
@@ -48,6 +48,8 @@ export interface ClusterRunOptions
   readonly leaseNamespace?: string;
   /** The first part of this process's name in the election; absent: the host's name. */
   readonly identity?: string;
+  /** Every client that reaches the HTTP port may open the web UI. Absent: only one in the pod, or a port-forward. */
+  readonly httpPublic?: boolean;
   /** Wraps the connections of the loop, for tests. */
   readonly over?: ReplicaOptions['over'];
 }
@@ -111,9 +113,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   const shutdown = new AbortController();
   const ended = endSignal(log).then(() => shutdown.abort());
   const { http: place = '[::]:8080', httpCertFrom, httpHost } = options;
+  const remotePageRefusal = options.httpPublic ? undefined : portForwardAdvice(ownNamespace);
   const http = httpSide(
     { http: place, httpCertFrom, httpHost },
-    { metrics, directory, feed, log, whyNotReady: () => whyNotReady(store.staleMs) },
+    { metrics, directory, feed, log, remotePageRefusal, whyNotReady: () => whyNotReady(store.staleMs) },
   );
   const sentinel = await openSentinel(options, directory, { log, ending: shutdown.signal }, portFindings);
   const labels = selector === undefined ? '' : `, selector ${selector}`;
@@ -157,6 +160,18 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   await sentinel?.close();
   log.write('info', 'stopped');
   log.flush();
+}
+
+function portForwardAdvice(namespace: string): string {
+  const command = commandLine([
+    'kubectl',
+    '-n',
+    namespace,
+    'port-forward',
+    'service/understudy-metrics',
+    '8080',
+  ]);
+  return `The web UI has no login and shows every group, so other pods may not open it. To open it at http://localhost:8080, run: ${command}`;
 }
 
 async function openSentinel(

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { networkInterfaces } from 'node:os';
 import { test } from 'node:test';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
@@ -37,4 +39,31 @@ test('a place where nobody can listen is told with what to do', async (context) 
     serveHttp(`127.0.0.1:${first.port}`, { whyNotReady: () => undefined, metrics }),
     (error) => error instanceof UnderstudyError && /EADDRINUSE/.test(error.message),
   );
+});
+
+test('a private web UI answers only over 127.0.0.1, while probes, metrics and health checks answer anybody', async (context) => {
+  const http = await serveHttp('[::]:0', {
+    whyNotReady: () => undefined,
+    metrics,
+    health: async (url) => (url.endsWith('/primary') ? { status: 200, text: 'a: primary' } : undefined),
+    page: async (_request, response) => Boolean(response.end('events')),
+    remotePageRefusal: 'Forward the port.',
+  });
+  context.after(() => http.close());
+  const statusOf = async (localAddress: string, path: string): Promise<number> => {
+    const headers = { host: 'localhost', 'x-forwarded-for': '127.0.0.1' };
+    const [reply] = await once(
+      get({ host: '127.0.0.1', port: http.port, localAddress, path, headers }),
+      'response',
+    );
+    return reply.resume().statusCode;
+  };
+  for (const path of ['/', '/events', '/events?group=shop/redis', '/metrics/../events', '/ask/plan'])
+    assert.deepEqual(
+      [await statusOf('127.0.0.1', path), await statusOf('127.0.0.6', path)],
+      [200, 403],
+      path,
+    );
+  for (const path of ['/healthz', '/readyz', '/metrics', '/shop/redis/a/primary'])
+    assert.equal(await statusOf('127.0.0.6', path), 200, path);
 });

@@ -25,7 +25,10 @@ import type { Features, SpecFields, Target, TargetKind } from './target.ts';
 const group = 'quantshift';
 const crd = 'failovergroups.understudy.dev';
 const image = 'registry.invalid/understudy';
-const everyValue = ['--set', 'sentinel.enabled=true,backups.enabled=true,restore.hostPort=6390'];
+const everyValue = [
+  '--set',
+  'sentinel.enabled=true,backups.enabled=true,restore.hostPort=6390,extraArgs={--http-public}',
+];
 
 class HelmTarget implements Target {
   readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
