@@ -45,6 +45,8 @@ export interface SecretsPort {
    * Cheap.
    */
   differsInWhitespace?(source: SecretSource, namespace?: string): boolean;
+  /** Whether the group keeps its password, because a rollback has put an earlier one into its source. Cheap. */
+  isRolledBack?(group: FailoverGroup): boolean;
   onChange(listener: () => void): void;
   close(): void;
 }

@@ -207,6 +207,7 @@ export const catalogue = {
   "StoppedByWatch": {"title":"A watchdog stopped the programs"},
   "SpecInvalid": {"waitsFor":"person"},
   "Unconnected": {},
+  "PasswordRolledBack": {"title":"A rollback has brought back an earlier password","step":"Put the current password, or a new one, into that Secret."},
   "StoreUnavailable": {},
   "NoController": {"severity":"critical","advice":"judgement","inDoctor":{"subject":"no-controller","reason":"no-controller"}},
   "ControllerStuck": {"severity":"critical","advice":"judgement","inDoctor":{"subject":"no-controller","reason":"no-controller"}},

@@ -12,6 +12,14 @@ reasons:
     repaired:
       partly: retries
       ground: reach
+  PasswordRolledBack:
+    title: A rollback has brought back an earlier password
+    meaning: Helm, Argo CD or Flux has put an earlier password into the group's Secret, or named a Secret that has one. Redis keeps its current password.
+    remedy: Put the current password, or a new one, into that Secret. To return to the earlier password, name a new Secret that holds it.
+    repaired:
+      partly: keeps the current password
+      left: the Secret, which the controller may not write
+      ground: reach
   StoreUnavailable:
     meaning: Status cannot be saved, so nothing is changed on the nodes and there is no failover.
     remedy: Fix the cause in the message, such as a full disk, permissions or an unreachable database. In Kubernetes, check the API server and RBAC.

@@ -74,14 +74,27 @@ export function connectionSecrets({ redis, ssh }: FailoverGroupSpec): SecretSour
   ].filter((source) => source !== undefined);
 }
 
-/** Warns if an edit of the password was ignored, because it changed only the surrounding white space. */
+/** Warns if an edit of the password was ignored: it was a rollback, or changed only the surrounding white space. */
 export function passwordFindings(
-  { spec, metadata }: FailoverGroup,
-  secrets: Pick<SecretsPort, 'differsInWhitespace'>,
+  group: FailoverGroup,
+  secrets: Pick<SecretsPort, 'differsInWhitespace' | 'isRolledBack'>,
 ): readonly Finding[] {
+  const { spec, metadata } = group;
   const source = spec.redis.auth?.passwordFrom;
+  if (source?.secret !== undefined && secrets.isRolledBack?.(group) === true)
+    return [rollbackFinding(source.secret.name)];
   if (source === undefined || secrets.differsInWhitespace?.(source, metadata.namespace) !== true) return [];
   const fact = `${field} differs from the password in use only in leading or trailing white space, so the password was not changed.`;
   const step = 'Undo that edit, or save a different password.';
   return [worded({ reason: Reason.PasswordWhitespace, subject: field, fact, step })];
 }
+
+const rollbackFinding = (secret: string): Finding =>
+  worded({
+    reason: Reason.PasswordRolledBack,
+    subject: field,
+    fact: `The Secret ${secret} has a password that was replaced earlier, as after a rollback. Redis keeps its current password.`,
+    why: 'The earlier one may have leaked, and clients that read it from the Secret may be refused.',
+    step: 'Put the current password, or a new one, into that Secret.',
+    more: 'To return to the earlier password on purpose, name a new Secret that holds it.',
+  });

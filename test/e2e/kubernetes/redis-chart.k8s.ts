@@ -5,6 +5,7 @@ import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { isRolledBack } from '../../../controller/adapters/stores/kubernetes/password-rollback.ts';
 import { example } from '../../deploy/redis-chart/example.ts';
 import { helm, helmProgram, redisChart, unpackRelease } from '../../deploy/redis-chart/helm.ts';
 import { firstRedisChart, latestRelease } from '../../support/releases.ts';
@@ -21,6 +22,7 @@ const released = new Map(
     unpackRelease(release, mkdtempSync(join(folder, 'release-'))),
   ]),
 );
+const latestChart = join(released.get(latestRelease) ?? '', 'helm/understudy-redis');
 const on = { enabled: true };
 
 /** A namespace for the release `redis`. */
@@ -36,6 +38,20 @@ async function prepare() {
       kubectl(`patch ${what} --type=merge -p ${JSON.stringify(change)}`),
     upgrade: (values: object, flags: readonly string[] = [], chart = redisChart): string =>
       helm(['upgrade', '--install', 'redis', chart, '-n', namespace, ...flags], values, server.kubeconfig),
+    rollBack: (revision: number, ...flags: string[]): unknown =>
+      execFileSync(
+        helmProgram,
+        ['rollback', 'redis', String(revision), '-n', namespace, '--kubeconfig', server.kubeconfig, ...flags],
+        { stdio: 'pipe' },
+      ),
+    aof: (): Promise<string> => kubectl('get fg/redis -o jsonpath={.spec.redis.config.appendonly}'),
+    claim: (pod: number, storage: string): Promise<string> =>
+      kubectl('create -f -', {
+        apiVersion: 'v1',
+        kind: 'PersistentVolumeClaim',
+        metadata: { name: `data-redis-${pod}` },
+        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
+      }),
   };
 }
 
@@ -81,7 +97,8 @@ for (const [release, deploy] of released)
       await patch('fg/redis', { spec: { primary: 'redis-1' } });
       const kept = async (): Promise<unknown[]> => {
         const [secret, set, group] = (await get('secret/redis-auth statefulset/redis fg/redis')).items;
-        return [secret.data, set.spec.volumeClaimTemplates, group.spec.primary, group.spec.redis.config];
+        const { appendonly: _, ...config } = group.spec.redis.config;
+        return [secret.data, set.spec.volumeClaimTemplates, group.spec.primary, config];
       };
       const before = await kept();
       upgrade({}, [flag]);
@@ -90,7 +107,7 @@ for (const [release, deploy] of released)
 
 for (const serverSide of ['true', 'false'])
   test(`upgrades and rollbacks leave each revision its scripts (server-side apply: ${serverSide})`, async () => {
-    const { namespace, get, upgrade } = await prepare();
+    const { get, upgrade, rollBack } = await prepare();
     const later = mkdtempSync(join(folder, 'later-'));
     cpSync(redisChart, later, { recursive: true });
     appendFileSync(join(later, 'files/common.sh'), '# Later\n');
@@ -108,14 +125,83 @@ for (const serverSide of ['true', 'false'])
       upgrade({ startConfig: { databases: 32 } }, flags, chart);
       await noteMounted();
     }
-    for (const revision of ['2', '1']) {
-      const rollback = ['rollback', 'redis', revision, '-n', namespace, '--kubeconfig', server.kubeconfig];
-      execFileSync(helmProgram, rollback, { stdio: 'pipe' });
+    for (const revision of [2, 1]) {
+      rollBack(revision);
       await noteMounted();
     }
     assert.equal(new Set(mounted).size, 3);
     assert.deepEqual(mounted.slice(3), [mounted[1], mounted[0]]);
     assert.equal((await get('configmap/redis-hooks')).data['start.conf'], 'databases 32\n');
+  });
+
+for (const flag of ['--reuse-values', '--reset-then-reuse-values'])
+  test(`an upgrade with ${flag} brings the AOF, which only an explicit no takes away`, async () => {
+    const { aof, upgrade } = await prepare();
+    upgrade({}, [], latestChart);
+    assert.equal(/although the reused values/.test(upgrade({}, [flag])), flag === '--reuse-values');
+    assert.equal(await aof(), 'yes');
+    upgrade({ maxmemory: '1gb', spec: { redis: { config: { save: '' } } } }, [flag]);
+    assert.equal(await aof(), 'yes');
+    upgrade({ appendonly: 'no' }, [flag]);
+    upgrade({}, [flag]);
+    assert.equal(await aof(), 'no');
+  });
+
+test('the default AOF waits until the volumes have room for it', async () => {
+  const { aof, claim, upgrade } = await prepare();
+  upgrade({ maxmemory: '1gb' }, [], latestChart);
+  await claim(0, '6Gi');
+  assert.match(upgrade({}, ['--reuse-values']), /no AOF, because the volume of redis-1 has 2Gi/);
+  assert.equal(await aof(), 'no');
+  await claim(1, '4Gi');
+  assert.doesNotMatch(upgrade({}, ['--reuse-values']), /Warning/);
+  assert.equal(await aof(), 'yes');
+});
+
+for (const serverSide of ['true', 'false'])
+  test(`no rollback, upgrade or new installation changes a rotated password (server-side apply: ${serverSide})`, async () => {
+    const { namespace, get, patch, upgrade, rollBack } = await prepare();
+    const flags = [`--server-side=${serverSide}`];
+    upgrade({}, flags);
+    upgrade({ maxmemory: '512mb' }, flags);
+    const data = { password: btoa('a password after a leak') };
+    await patch('secret/redis-auth', { data });
+    for (const step of [
+      () => rollBack(1, ...(serverSide === 'true' ? ['--force-conflicts'] : [])),
+      () => upgrade({}, flags),
+      () => rollBack(2),
+      () =>
+        execFileSync(helmProgram, ['uninstall', 'redis', '-n', namespace, '--kubeconfig', server.kubeconfig]),
+      () => upgrade({}, flags),
+      () => upgrade({}, flags, latestChart),
+    ]) {
+      step();
+      assert.deepEqual((await get('secret/redis-auth')).data, data);
+    }
+  });
+
+for (const serverSide of ['true', 'false'])
+  test(`the controller can tell that a rollback to a release has written the password (server-side apply: ${serverSide})`, async () => {
+    const { get, patch, upgrade, rollBack } = await prepare();
+    const offered = async () => {
+      const secret = await get('secret/redis-auth --show-managed-fields');
+      return { secret, key: 'password', password: atob(secret.data.password) };
+    };
+    upgrade({}, [`--server-side=${serverSide}`], latestChart);
+    const { password } = await offered();
+    const history = {
+      passwords: ['rotated', password],
+      sources: ['redis-auth/password'],
+      revoked: [password],
+    };
+    const write = (text: string) => patch('secret/redis-auth', { data: { password: btoa(text) } });
+    upgrade({});
+    await write('rotated');
+    rollBack(1, ...(serverSide === 'true' ? ['--force-conflicts'] : []));
+    assert.equal(isRolledBack(await offered(), history), true);
+    await write('rotated');
+    await write(password);
+    assert.equal(isRolledBack(await offered(), history), false);
   });
 
 test('the example applies over those of the releases', async () => {
@@ -142,7 +228,7 @@ for (const [currentPrimary, wanted] of [
   });
 
 test('a larger maxmemory keeps the volumes, and is refused once they could not hold it', async () => {
-  const { kubectl, get, upgrade } = await prepare();
+  const { claim, get, upgrade } = await prepare();
   const tooSmall = { maxmemory: '4gb', storage: { size: '2Gi' }, resources: { requests: { memory: '1Gi' } } };
   assert.throws(() => upgrade(tooSmall), /redis-0 has 2Gi.*Raise storage.size.*requests.memory from 1Gi/);
   upgrade({});
@@ -151,13 +237,6 @@ test('a larger maxmemory keeps the volumes, and is refused once they could not h
   assert.equal(spec.resources.requests.storage, '2Gi');
   assert.throws(() => upgrade({ storage: { size: '16Gi' } }), /has size 2Gi.*--cascade=orphan/);
 
-  const claim = (pod: number, storage: string) =>
-    kubectl('create -f -', {
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name: `data-redis-${pod}` },
-      spec: { ...spec, resources: { requests: { storage } } },
-    });
   await Promise.all([claim(0, '32Gi'), claim(1, '6Gi')]);
   assert.throws(() => upgrade({ maxmemory: '8gb' }), /redis-1 has 6Gi.*Expand the claim data-redis-1/);
   upgrade({ maxmemory: '4gb' });

@@ -13,6 +13,7 @@ import { WatchedSecret } from '../../secrets/watched-secret.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
+import { isRolledBack, type OfferedPassword, sourceOf } from './password-rollback.ts';
 import type { PasswordStore } from './password-store.ts';
 import { Reflector } from './reflector.ts';
 
@@ -49,6 +50,8 @@ export class KubernetesSecrets implements SecretsPort {
    * Recent passwords, in memory. They survive a loss of leadership, and serve while the `PasswordStore` is unreadable.
    */
   readonly #recentPasswords = new GroupPasswords();
+  /** The UIDs of the groups that keep their password, although their Secret has an earlier one. */
+  readonly #rolledBack = new Set<string>();
   #passwords: PasswordStore | undefined;
   #listener: () => void = () => undefined;
 
@@ -84,11 +87,32 @@ export class KubernetesSecrets implements SecretsPort {
     this.#masker?.add(read.current, this);
     const { passwordOf: group } = at;
     if (group === undefined) return read;
-    const current = read.current.reveal();
+    return this.#passwordOf(group, read, {
+      password: read.current.reveal(),
+      secret: object,
+      key: secret.key,
+    });
+  }
+
+  /** Returns the Secret's password with the previous ones. If a rollback has brought it back, the current one stays. */
+  async #passwordOf(group: FailoverGroup, read: SecretValue, offered: OfferedPassword): Promise<SecretValue> {
+    const { uid = '' } = group.metadata;
+    const history = await this.#passwords?.historyOf(uid);
+    const kept = history !== undefined && isRolledBack(offered, history) ? history : undefined;
+    if (kept === undefined) this.#rolledBack.delete(uid);
+    else this.#rolledBack.add(uid);
+    const current = kept?.passwords[0] ?? offered.password;
     const recent = await this.#recentPasswords.remember(group, current);
-    const saved = (await this.#passwords?.remember(group.metadata.uid ?? '', current)) ?? [];
+    const saved =
+      (await this.#passwords?.remember(uid, current, kept?.sources[0] ?? sourceOf(offered))) ?? [];
     const [, ...former] = new Set([current, ...saved, ...recent]);
-    return { ...read, former: former.map((password) => new Secret(password)) };
+    const value = kept === undefined ? read : { current: new Secret(current) };
+    this.#masker?.add(value.current, this);
+    return { ...value, former: former.map((password) => new Secret(password)) };
+  }
+
+  isRolledBack({ metadata }: FailoverGroup): boolean {
+    return this.#rolledBack.has(metadata.uid ?? '');
   }
 
   /** Mirrors a group's Secrets before their first use, which may come while the API server is unreachable. */
@@ -130,6 +154,8 @@ export class KubernetesSecrets implements SecretsPort {
       secretSourcesIn(spec).map(([, { secret }]) => `${metadata.namespace}/${secret?.name}/${secret?.key}`);
     const keysInUse = new Set(groups.flatMap(placesOf));
     for (const place of this.#watched.keys()) if (!keysInUse.has(place)) this.#watched.delete(place);
+    for (const uid of this.#rolledBack)
+      if (!groups.some(({ metadata }) => metadata.uid === uid)) this.#rolledBack.delete(uid);
     const passwords = this.#recentPasswords.keepOnly(groups);
     this.#masker?.keepOnly(this, [
       ...passwords,

@@ -5,6 +5,7 @@ import type { StorePort } from '../../../ports/store.ts';
 import { newestPasswords } from '../../secrets/group-passwords.ts';
 import { ApiFault, unlessNotFound } from './api-fault.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
+import { hasRevokedFormer, type PasswordHistory } from './password-rollback.ts';
 import { shardedName } from './shards/shard.ts';
 
 const timeoutMs = 2_000;
@@ -14,8 +15,18 @@ const retryMs = 10_000;
  * `groups`: UIDs, since a later group with the same name may belong to somebody else. Each group has its own
  * entry, but releases up to 0.3.0 wrote one for all groups that shared a Secret.
  */
-const entrySchema = z.object({ groups: z.array(z.string()), passwords: z.array(z.string()) });
+const entrySchema = z.object({
+  groups: z.array(z.string()),
+  passwords: z.array(z.string()),
+  sources: z.array(z.string()).default([]),
+  revoked: z.array(z.string()).default([]),
+});
 type Entry = z.infer<typeof entrySchema>;
+
+interface Recent extends Pick<PasswordHistory, 'passwords' | 'sources'> {
+  /** The periodic syncs since the password was last handed out. After two, status has caught up with it. */
+  syncs: number;
+}
 
 interface PasswordStoreOptions {
   /** The controller's own namespace. */
@@ -44,8 +55,8 @@ export class PasswordStore {
   readonly #options: PasswordStoreOptions;
   readonly #name: string;
   readonly #collection: string;
-  /** By group UID: the passwords seen since this controller became the leader, newest first. */
-  readonly #recentPasswords = new Map<string, readonly string[]>();
+  /** By group UID: what was seen since this controller became the leader. */
+  readonly #recent = new Map<string, Recent>();
   #entries = new Map<string, Entry>();
   #data: Readonly<Record<string, string>> | undefined;
   #hasFailed = false;
@@ -61,19 +72,32 @@ export class PasswordStore {
     this.#collection = `/api/v1/namespaces/${options.namespace}/secrets`;
   }
 
+  /** Never rejects. */
+  async historyOf(uid: string): Promise<PasswordHistory> {
+    if (this.#data === undefined && !this.#hasFailed) await this.#sync();
+    return merged(this.#recent.get(uid), this.#entries.get(uid));
+  }
+
   /** Saves a group's password before it is used, and returns it with those before it, newest first. Never rejects. */
-  async remember(uid: string, password: string): Promise<readonly string[]> {
-    const passwords = newestPasswords([password], this.#recentPasswords.get(uid) ?? []);
-    this.#recentPasswords.set(uid, passwords);
+  async remember(uid: string, password: string, source: string): Promise<readonly string[]> {
+    const recent = merged({ passwords: [password], sources: [source] }, this.#recent.get(uid));
+    this.#recent.set(uid, { ...recent, syncs: 0 });
     // The periodic sync retries failed saves, and removes the passwords of deleted groups.
-    if (!this.#isStopped) this.#timer ??= setInterval(() => void this.#sync(), retryMs).unref();
-    if (!this.#hasFailed && this.#entries.get(uid)?.passwords[0] !== password) await this.#sync();
-    return newestPasswords(passwords, this.#entries.get(uid)?.passwords ?? []);
+    if (!this.#isStopped) this.#timer ??= setInterval(() => this.#syncPeriodically(), retryMs).unref();
+    const saved = this.#entries.get(uid);
+    if (!this.#hasFailed && (saved?.passwords[0] !== password || saved.sources[0] !== source))
+      await this.#sync();
+    return (await this.historyOf(uid)).passwords;
   }
 
   stop(): void {
     this.#isStopped = true;
     clearInterval(this.#timer);
+  }
+
+  #syncPeriodically(): void {
+    for (const recent of this.#recent.values()) recent.syncs += 1;
+    void this.#sync();
   }
 
   /** Saves with one request at a time. All waiting callers share the next request. */
@@ -124,14 +148,28 @@ export class PasswordStore {
     const stored = new Map(
       Object.values(data)
         .flatMap((text) => decode(text) ?? [])
-        .flatMap(({ groups, passwords }) => groups.map((uid) => [uid, passwords] as const)),
+        .flatMap((entry) => entry.groups.map((uid) => [uid, entry] as const)),
     );
     const entries = new Map<string, Entry>();
-    for (const uid of store.keys().flatMap((key) => store.get(key)?.group.metadata.uid ?? [])) {
-      const passwords = newestPasswords(this.#recentPasswords.get(uid) ?? [], stored.get(uid) ?? []);
-      if (passwords.length > 0) entries.set(uid, { groups: [uid], passwords });
+    for (const one of store.keys().flatMap((key) => store.get(key) ?? [])) {
+      const { uid = '' } = one.group.metadata;
+      const history = merged(this.#recent.get(uid), stored.get(uid));
+      const [current, ...former] = history.passwords;
+      if (current === undefined) continue;
+      const isRevoked = (this.#recent.get(uid)?.syncs ?? 0) >= 2 && hasRevokedFormer(one);
+      entries.set(uid, { groups: [uid], ...history, ...(isRevoked && { revoked: former }) });
     }
-    for (const uid of this.#recentPasswords.keys()) if (!entries.has(uid)) this.#recentPasswords.delete(uid);
+    for (const uid of this.#recent.keys()) if (!entries.has(uid)) this.#recent.delete(uid);
     return entries;
   }
+}
+
+/** A revoked password that has become the current one again is no longer revoked. */
+function merged(recent: Partial<PasswordHistory> | undefined, earlier: Partial<PasswordHistory> | undefined) {
+  const passwords = newestPasswords(recent?.passwords ?? [], earlier?.passwords ?? []);
+  return {
+    passwords,
+    sources: newestPasswords(recent?.sources ?? [], earlier?.sources ?? []),
+    revoked: passwords.slice(1).filter((one) => earlier?.revoked?.includes(one)),
+  };
 }

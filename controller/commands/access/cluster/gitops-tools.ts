@@ -60,7 +60,7 @@ export function secretOwner(
   if (parent !== undefined)
     return { owner: `The ${parent.kind} ${parent.name}`, place: `at the source of that ${parent.kind}` };
   const markers = { ...labels, ...annotations };
-  if (isIgnoredByFlux(markers)) return undefined;
+  if (isIgnoredByFlux(markers) || isCreatedOnce(markers)) return undefined;
   for (const { name, marks, managers } of tools) {
     const application = marks.map((mark) => markers[mark]?.split(':')[0]).find(Boolean);
     if (application !== undefined || managedFields.some(({ manager = '' }) => managers.test(manager)))
@@ -68,6 +68,10 @@ export function secretOwner(
   }
   return undefined;
 }
+
+/** The Redis chart creates its Secret with a hook, and no later release writes it. */
+const isCreatedOnce = (markers: Readonly<Record<string, string>>): boolean =>
+  'helm.sh/hook' in markers && markers['app.kubernetes.io/name'] === 'redis';
 
 const isIgnoredByFlux = (markers: Readonly<Record<string, string>>): boolean =>
   markers['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||

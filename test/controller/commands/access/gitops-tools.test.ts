@@ -50,6 +50,14 @@ test('a Secret belongs to the tool or operator that would write it back', () => 
     ],
     [{ ...flux, annotations: { 'kustomize.toolkit.fluxcd.io/ssa': 'IfNotPresent' } }, undefined],
     [{ managedFields: [{ manager: 'kubectl-create' }] }, undefined],
+    [
+      {
+        labels: { 'app.kubernetes.io/name': 'redis' },
+        annotations: { 'helm.sh/hook': 'pre-install,pre-upgrade' },
+        managedFields: [{ manager: 'helm-controller' }],
+      },
+      undefined,
+    ],
   ] as const;
   for (const [metadata, owner] of owners)
     assert.equal(secretOwner({ metadata: { name: 'auth', ...metadata } })?.owner, owner);
