@@ -158,7 +158,11 @@ test('a copy under the same name in another cluster does not replicate from the 
   await writeEverywhere(pods[0], pods, 'production');
   await startPods(copies);
   assert.equal((await copies[1].cli('role')).split('\n')[1], copies[1].host);
-  await manage(network, copies, options).settled();
+  const group = manage(network, copies, options);
+  // The mark depends on the name too, so only here does it need this step.
+  const mark = await until('the mark', async () => /accept-mark (\w+)/.exec(group.logged())?.[1], slowly);
+  await once(group.understudy('accept-mark', mark), 'exit');
+  await group.settled();
   for (const copy of copies) assert.equal(await copy.cli('keys', '*'), 'copied');
   assert.match(await pods[0].cli('info', 'replication'), /connected_slaves:1\s/);
 });
