@@ -63,8 +63,10 @@ is_aof_unfinished() {
   done
 }
 
+# Returns 0 if the config file turns the AOF on.
+asks_for_aof() { grep -qix 'appendonly yes' "$config"; }
 # Returns 0 if Redis is to start from its AOF, and 1 if from dump.rdb.
-starts_from_aof() { grep -qix 'appendonly yes' "$config" && ! is_aof_unfinished; }
+starts_from_aof() { asks_for_aof && ! is_aof_unfinished; }
 
 # Replaces the config file atomically. Returns non-zero if it cannot.
 replace_config() { # TEXT

@@ -21,11 +21,16 @@ async function turnAofOn(pod: Pod): Promise<void> {
   await pod.cli('config', 'rewrite');
 }
 
-/** Turns the AOF on and saves that setting, while its first rewrite cannot finish. */
-async function beginAof(pod: Pod): Promise<void> {
-  await pod.cli('config', 'set', 'rdb-key-save-delay', '60000000');
+/** Turns the AOF on, with a rewrite that takes that long for each key. */
+async function slowRewrite(pod: Pod, seconds: number): Promise<void> {
+  await pod.cli('config', 'set', 'rdb-key-save-delay', String(seconds * 1_000_000));
   await pod.cli('config', 'set', 'appendonly', 'yes');
   await pod.cli('config', 'set', 'rdb-key-save-delay', '0');
+}
+
+/** Saves the setting before the AOF is complete. */
+async function beginAof(pod: Pod): Promise<void> {
+  await slowRewrite(pod, 60);
   await pod.cli('config', 'rewrite');
 }
 
@@ -91,4 +96,28 @@ test('a pod loads its AOF, although a snapshot that began before the last write 
   appendFileSync(pod.file('data/dump.rdb'), '\0');
   await killAndStart(pod);
   assert.equal(await pod.cli('get', 'order'), 'appended');
+});
+
+test('a pod that is stopped during its first AOF saves its snapshot, and exits', {
+  timeout: 50_000,
+}, async (t) => {
+  const pod = await writablePod(t, false);
+  await pod.cli('set', 'order', 'unsaved');
+  await slowRewrite(pod, 60);
+  await pod.terminate();
+  await pod.start();
+  assert.equal(await pod.cli('get', 'order'), 'unsaved');
+});
+
+test('a pod that is stopped while its AOF begins again exits once that is complete', {
+  timeout: 50_000,
+}, async (t) => {
+  const pod = await writablePod(t, true);
+  await turnAofOn(pod);
+  await pod.cli('config', 'set', 'appendonly', 'no');
+  await pod.cli('set', 'order', 'unsaved');
+  await slowRewrite(pod, 3);
+  await pod.terminate();
+  await pod.start();
+  assert.equal(await pod.cli('get', 'order'), 'unsaved');
 });

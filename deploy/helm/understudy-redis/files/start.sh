@@ -7,14 +7,25 @@
 # Sets: $status (run), $address (follows_stranger), and $child, $is_stopping and $was_interrupted, which `run`
 #   shares with the signal trap.
 # Borrows: from common.sh, which also explains the terms: is_copy returns 0 if a pod of another name has
-#   written this volume, is_guarded if a controller has set this pod up, and starts_from_aof if the config
-#   file asks for an AOF and Redis has finished one.
+#   written this volume, is_guarded if a controller has set this pod up, asks_for_aof if the config file has
+#   "appendonly yes", and starts_from_aof if Redis has also finished one.
 set -eu
 # shellcheck source-path=SCRIPTDIR
 . "${0%/*}/common.sh"
 
+# Sends SIGTERM to $child until it has exited. Redis ignores that signal while an AOF that was off is not
+# complete. If the next start would not load that AOF, it is turned off, so that Redis saves a snapshot at once.
+# shellcheck disable=SC2317 # the trap calls it
+stop_child() {
+  while kill "$child"; do
+    sleep 1
+    asks_for_aof || ask 2 "$transport" 127.0.0.1 config set appendonly no || :
+  done
+} >/dev/null 2>&1
+
 is_stopping='' child=''
-trap 'is_stopping=yes was_interrupted=yes; kill "$child" 2>/dev/null || :' TERM INT
+# The subshell leaves $! to `run`.
+trap 'is_stopping=yes was_interrupted=yes; (stop_child &)' TERM INT
 
 # Runs COMMAND as a child that gets a SIGTERM when this shell is told to stop, and sets $status to its exit
 # status. After a request to stop, it exits with that status instead.
