@@ -122,7 +122,7 @@ const otherSinks = {
   email: z
     .strictObject({
       smtpFrom: secretSource.describe(
-        'Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true.',
+        'Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: instead.',
       ),
       to: z
         .array(emailAddress.meta({ example: 'ops@example.org' }))

@@ -246,7 +246,7 @@ export const catalogue = {
   "open-secret": {"severity":"warning","step":"Make it private to the controller's user."},
   "unreadable-secret": {"severity":"warning"},
   "single-sentinel": {"severity":"info"},
-  "mail-without-tls": {"severity":"warning","step":"Add ?requireTLS=true to the URL, or use smtps://."},
+  "mail-without-tls": {"severity":"warning","step":"Remove that option from the URL."},
   "postgres-unverified": {"severity":"warning","step":"Set sslmode=verify-full."},
   "backup-store": {"severity":"warning","step":"Check the address, host key and credentials in spec.backup.to."},
   "reach": {"severity":"critical","step":"Check bind, the firewalls and the route."},

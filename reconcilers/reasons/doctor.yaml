@@ -46,8 +46,8 @@ reasons:
     repaired: { ground: reach }
   mail-without-tls:
     severity: warning
-    meaning: The SMTP password is sent without TLS if the server offers no STARTTLS.
-    remedy: Add `?requireTLS=true` to the URL, or use `smtps://`.
+    meaning: The SMTP URL has `?requireTLS=false`, so its password is sent without TLS if the server offers no STARTTLS.
+    remedy: Remove that option from the URL.
     repaired: { ground: reach }
   postgres-unverified:
     severity: warning

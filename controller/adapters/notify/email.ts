@@ -22,13 +22,19 @@ export function smtpUrl(text: string): URL | undefined {
   return isWhole && !/%(?![0-9a-f]{2})/i.test(`${url.username}${url.password}`) ? url : undefined;
 }
 
-const requiresStartTls = ({ search }: URL): boolean => /=true$/i.test(search);
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 
-/** Returns a warning if the URL lets the password travel unencrypted. */
+const hasRemoteLogin = (url: URL): boolean =>
+  url.username !== '' && !/^(localhost|127(\.\d+){3}|::1)$/i.test(hostOf(url));
+
+/** A login that leaves this machine needs TLS, unless the URL's option says otherwise. */
+const requiresStartTls = (url: URL): boolean =>
+  url.search === '' ? hasRemoteLogin(url) : /=true$/i.test(url.search);
+
+/** Returns a warning if the URL's option lets the password travel unencrypted. */
 export function plainLoginWarning(url: URL | undefined): string | undefined {
-  if (url === undefined || url.username === '' || url.protocol === 'smtps:' || requiresStartTls(url))
-    return undefined;
-  return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Add ?requireTLS=true to the URL, or use smtps://.';
+  if (url?.protocol !== 'smtp:' || !hasRemoteLogin(url) || requiresStartTls(url)) return undefined;
+  return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Remove ?requireTLS=false from the URL.';
 }
 
 /**
@@ -47,7 +53,7 @@ export class Mailer {
     const url = smtpUrl(server);
     if (url === undefined)
       return failed(
-        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
+        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true or false. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
       );
     const { to: all, from = senderOf(url) } = this.#spec;
     const alreadySent = this.#acceptedBy.get(message.id) ?? [];
@@ -91,8 +97,6 @@ function partialFailure(refusals: readonly Refusal[]): Delivery {
   return answered.every(({ code }) => code >= 550) ? { ...problem, isRefused: true } : problem;
 }
 
-const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
-
 /** Connects to the server. Without credentials or a port, also tries 25: a local mail server may listen only there. */
 async function socketTo(
   url: URL,
@@ -113,9 +117,7 @@ async function socketTo(
  * True if any certificate will do, as plain text would (RFC 7435). A password for a remote server needs a valid one.
  */
 const isOpportunistic = (url: URL): boolean =>
-  url.protocol === 'smtp:' &&
-  !requiresStartTls(url) &&
-  (url.username === '' || /^(localhost|127(\.\d+){3}|::1)$/.test(hostOf(url)));
+  url.protocol === 'smtp:' && !requiresStartTls(url) && !hasRemoteLogin(url);
 
 async function transportTo(url: URL) {
   const { protocol, username, password } = url;
@@ -179,7 +181,10 @@ function smtpFailure(cause: unknown, url: URL): Delivery {
       detail,
     );
   if (code === 'ETLS')
-    return failed(`the mail server refused STARTTLS (${responseCode}), so nothing was sent.`, detail);
+    return failed(
+      `the mail server refused STARTTLS (${responseCode}), so nothing was sent. Turn TLS on there, or use smtps:// for its TLS port.`,
+      detail,
+    );
   const why = code === 'EAUTH' ? ' (the login is wrong)' : '';
   const isRefused = responseCode >= 550 && code !== 'EAUTH' ? { isRefused: true as const } : {};
   return { ...failed(`the mail server answered with ${responseCode}${why}.`, detail), ...isRefused };

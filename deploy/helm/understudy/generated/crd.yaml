@@ -1690,7 +1690,7 @@ spec:
                           - to
                         properties:
                           smtpFrom:
-                            description: "Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true."
+                            description: "Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: instead."
                             type: object
                             properties:
                               secret:

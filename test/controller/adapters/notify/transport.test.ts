@@ -83,7 +83,7 @@ test('a ping that the service ignores has failed, despite status 200', async (t)
   }
 });
 
-test('with requireTLS a server without STARTTLS gets no password, and without it there is a warning', async (t) => {
+test('a server without STARTTLS gets a password only on this machine, or with requireTLS=false', async (t) => {
   let heard = '';
   const server = net.createServer((client) => {
     client.on('error', () => undefined).write('220 mail\r\n');
@@ -96,11 +96,20 @@ test('with requireTLS a server without STARTTLS gets no password, and without it
   const mailer = new Mailer({ smtpFrom: {}, to: ['ops@example.org'] });
   assert.match(JSON.stringify(await mailer.send(message, `${url}?requireTLS=true`)), /refused STARTTLS/);
   assert.match(JSON.stringify(await mailer.send(message, `${url}?requireTSL=true`)), /only option is/);
+  // The system reads this name as 127.0.0.1, but to the mailer it is another machine.
+  const remote = url.replace('127.0.0.1', '2130706433');
+  assert.match(JSON.stringify(await mailer.send(message, remote)), /refused STARTTLS/);
   assert.doesNotMatch(heard, /AUTH/);
-  const urls = [url, `${url}/?requireTLS=true`, url.replace('smtp', 'smtps'), 'smtp://localhost'];
+  const optedOut = `${remote}/?requireTLS=false`;
+  for (const allowed of [url, optedOut]) {
+    heard = '';
+    await mailer.send(message, allowed);
+    assert.match(heard, /AUTH/);
+  }
+  const urls = [url, remote, optedOut, optedOut.replace('smtp', 'smtps'), 'smtp://mail?requireTLS=false'];
   assert.deepEqual(
     urls.filter((one) => plainLoginWarning(smtpUrl(one)) !== undefined),
-    [url],
+    [optedOut],
   );
 });
 
