@@ -15,7 +15,10 @@ RUN npm install --no-save --omit=dev --omit=optional --ignore-scripts --loglevel
  && rm -rf node_modules/.bin node_modules/.cache
 COPY . ./
 # An older clone on Windows has CRLF in its scripts, and keeps that until a file changes.
-RUN rm .npmrc package-lock.json crd/generate.ts && find deploy -type f -exec sed -i 's/\r$//' {} + \
+RUN node deploy/release/unused-sources.ts >unused \
+ && xargs -0 -a unused rm -r unused deploy/release .dockerignore .npmrc package-lock.json \
+ && find controller crd reconcilers -type d -empty -delete \
+ && find deploy -type f -exec sed -i 's/\r$//' {} + \
  && chmod -R u=rwX,go=rX . && mkdir -m 1777 .cache
 # What Node makes of the TypeScript, for starts that are quicker by half a second and need nothing to write to. Node
 # keeps it by user and flags: they must be those of the image. Both starts end at once, for want of anything to do.

@@ -9,13 +9,13 @@ const isBundled = extname(import.meta.filename) === '.js';
 const root = join(import.meta.dirname, '../..');
 
 /** Every program that runs as a process of its own. deploy/build.sh bundles each. */
-const entryPoints = {
+export const entryPoints = {
   main: 'controller/main.ts',
   bot: 'controller/commands/demo/bot.ts',
   'writer-process': 'controller/commands/demo/writer-process.ts',
 } as const;
 
-/** The absolute path of a file that `files` in package.json ships, given its path in the repository. */
+/** The absolute path of a file that deploy/release/file-lists.ts ships, given its path in the repository. */
 export function shippedFile(...path: readonly string[]): string {
   return join(root, ...path);
 }

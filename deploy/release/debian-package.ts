@@ -1,9 +1,10 @@
-import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Command } from 'commander';
 import { bashCompletion, zshCompletion } from './completion.ts';
 import { type Architecture, libraries, nodeFolder } from './dependencies.ts';
+import { filesIn } from './file-lists.ts';
 import { manPage } from './man-page.ts';
 import { type Build, maintainer, manifest, releaseDate, repository, run, source, write } from './project.ts';
 
@@ -44,28 +45,20 @@ function link(target: string, file: string): void {
 
 /** Copies in the program, its libraries and Node. `shippedFile` finds files by path, so the layout is that of npm. */
 function addProgram(tree: string, node: string): void {
-  const files: string[] = JSON.parse(source('package.json')).files;
-  const excluded = [
-    'deploy/dist',
-    ...files.filter((path) => path.startsWith('!')).map((path) => path.slice(1)),
-  ];
-  const included = ['package.json', ...files.filter((path) => !/^!|^docs$|\.md$/.test(path))];
-  const copy = (path: string, filter: (file: string) => boolean): void =>
-    cpSync(join(repository, path), join(tree, home, path), { recursive: true, filter });
-  for (const path of globSync(included, { cwd: repository }))
-    copy(path, (file) => !excluded.includes(relative(repository, file)));
+  for (const path of filesIn('package').filter((one) => !/^(docs\/.*|[^/]+\.md|LICENSE)$/.test(one)))
+    cpSync(join(repository, path), join(tree, home, path));
   run('sh', ['deploy/build.sh', join(tree, home)]);
   for (const { path } of libraries())
-    copy(
-      path,
-      (file) =>
+    cpSync(join(repository, path), join(tree, home, path), {
+      recursive: true,
+      filter: (file) =>
         /licen[sc]e[^/]*$/i.test(file) ||
         !(
           generatedApis.test(file) ||
           isAddonBuild(file) ||
           unusedInLibrary.test(relative(join(repository, path), file))
         ),
-    );
+    });
   run('find', [join(tree, home), '-type', 'd', '-empty', '-delete']);
   run('chmod', ['-R', 'a-x+X', join(tree, home, 'node_modules')]);
   cpSync(join(node, 'bin/node'), join(tree, home, 'node_modules/.bin/node'));
@@ -93,7 +86,8 @@ function addService(tree: string): void {
 
 function addManuals(tree: string, program: Command, node: string): void {
   const share = join(tree, 'usr/share');
-  cpSync(join(repository, 'docs'), join(tree, docs), { recursive: true });
+  for (const path of filesIn('package').filter((one) => one.startsWith('docs/')))
+    cpSync(join(repository, path), join(tree, docs, relative('docs', path)));
   write(join(share, 'man/man1/understudy.1.gz'), gzip(manPage(program)));
   link('understudy.1.gz', join(share, 'man/man1/kubectl-understudy.1.gz'));
   write(join(share, 'bash-completion/completions/understudy'), bashCompletion(program));

@@ -1,6 +1,6 @@
-import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { parse } from 'yaml';
+import { filesIn } from './file-lists.ts';
 import { type Build, manifest, releaseDate, run, source, write } from './project.ts';
 
 /** Reserved by RFC 2606, so that an unconfigured installation never runs somebody else's image. */
@@ -35,9 +35,11 @@ export function helmCharts(build: Build): string[] {
 function chartArchive(name: string, fileName: string, { out, scratch, image }: Build): string {
   const chart = `deploy/helm/${name}`;
   const file = join(out, `${fileName}-${manifest.version}.tgz`);
-  run('cp', ['-R', chart, scratch]);
-  for (const values of globSync('**/values.yaml', { cwd: join(scratch, name) }))
-    write(join(scratch, name, values), source(`${chart}/${values}`).replace(placeholderImage, image));
+  for (const path of filesIn('charts').filter((one) => one.startsWith(`${chart}/`))) {
+    const text =
+      basename(path) === 'values.yaml' ? source(path).replace(placeholderImage, image) : source(path);
+    write(join(scratch, name, relative(chart, path)), text);
+  }
   const reproducible = [
     '--sort=name',
     '--owner=0',

@@ -7,6 +7,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { describeProgram } from '../../controller/commands/cli/program.ts';
 import { processTerminal } from '../../controller/commands/cli/terminal.ts';
 import { debianPackage } from './debian-package.ts';
+import { checkLists } from './file-lists.ts';
 import { defaultBaseImage, imageArchive, NotBuilt } from './image.ts';
 import { helmCharts, installManifest, placeholderImage } from './kubernetes.ts';
 import { type Build, maintainer, manifest, run, write } from './project.ts';
@@ -63,6 +64,7 @@ function filesOf(name: string, build: (typeof builders)[string]): string[] {
 }
 
 try {
+  checkLists();
   mkdirSync(out, { recursive: true });
   const checksums: string[] = [];
   for (const [name, build] of Object.entries(builders)) {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync, statSync } from 'node:fs';
-import { dirname, join, matchesGlob } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { filesIn } from '../../deploy/release/file-lists.ts';
 import { pages, proseOf, read, root } from './pages.ts';
 
 /** A heading's anchor, as GitHub makes it. */
@@ -45,13 +46,8 @@ const filesAt = (path: string): string[] =>
   statSync(join(root, path)).isDirectory() ? globSync(`${path}/*`, { cwd: root }) : [path];
 
 test('the npm package has every file that its pages link to', () => {
-  const { files }: { files: string[] } = JSON.parse(read('package.json'));
-  const isPacked = (path: string): boolean => {
-    const rule = ['README.md', 'LICENSE', ...files].findLast((entry) =>
-      matchesGlob(path, `${entry.replace(/^!/, '')}{,/**}`),
-    );
-    return rule !== undefined && !rule.startsWith('!');
-  };
+  const packed = new Set(filesIn('package'));
+  const isPacked = (path: string): boolean => packed.has(path);
   const targets = pages
     .filter(isPacked)
     .flatMap(linksOf)
