@@ -66,6 +66,16 @@ const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup
     return { ...notRunning, reason: 'program', message: [notRunning.message, ...tails].join('\n') };
   });
 
+/** Adds the output of the failed checks to their finding. Status lacks it, since it may hold a secret. */
+function withCheckLogs(findings: readonly ReportedFinding[], { nodes }: ExaminedGroup): Found[] {
+  const failed = findings.find(({ reason }) => reason === Reason.CheckFailed);
+  const tails = nodes.flatMap(({ facts: { name }, checkLogs = {} }) =>
+    Object.entries(checkLogs).map(([unit, log]) => `The log of ${unit} on ${name} ends with:\n  ${log}`),
+  );
+  if (failed === undefined || tails.length === 0) return [];
+  return [{ ...failed, reason: Reason.CheckFailed, message: [failed.message, ...tails].join('\n') }];
+}
+
 /** Runs doctor's checks, and merges them with the `findings` of status. `more`: the results of checks that need I/O. */
 export function examine(
   examined: ExaminedGroup,
@@ -83,6 +93,7 @@ export function examine(
   const oldFenceFailures = findings.filter((finding) => isOutdatedFailure(finding, examined));
   const fromDoctor = [
     ...withLogs(findings, examined),
+    ...withCheckLogs(findings, examined),
     ...checks.flatMap((check) => check(examined, findings)),
     ...more,
   ].map((one) => {

@@ -78,6 +78,8 @@ export interface ExaminedNode extends ConfigState {
   readonly containerUnits?: readonly ContainerFault[] | undefined;
   /** By unit: the last log lines of each program that should run on this node and does not. */
   readonly logs: Readonly<Record<string, readonly string[]>>;
+  /** By unit: the end of the output of each check that has failed on this node. */
+  readonly checkLogs?: Readonly<Record<string, string>>;
 }
 
 export interface ExaminedGroup {

@@ -23,13 +23,11 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
       });
     }
     if (lastRun?.state !== 'failed') continue;
-    const why = lastRun.log?.trim() ? `Its last words: ${lastRun.log}` : undefined;
     const fact = `${name} could not run on ${node.name}: ${check ?? ''} failed there.`;
     return worded({
       reason: Reason.CheckFailed,
       fact,
-      why,
-      step: say`To run it again, run: ${understudy(group, 'rehearse')}`,
+      step: say`To run it again and see its output, run: ${understudy(group, 'rehearse')}`,
     });
   }
   return undefined;

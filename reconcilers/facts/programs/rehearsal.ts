@@ -4,12 +4,12 @@ import type { CheckView, RehearsalView } from '../observation.ts';
 /** Tolerance (ms) for a host's times, since its clock is read over the network. */
 export const clockErrorMs = 5_000;
 
+/** It leaves out the check's output, which may hold a secret and must not reach status. */
 interface CheckMemory {
   readonly state: Exclude<CheckView['state'], 'running'>;
   readonly endedAt?: number;
   /** When the first of the runs that have failed in a row ended (ms). */
   readonly failingSince?: number;
-  readonly log?: string;
 }
 
 export interface FileMemory {
@@ -77,11 +77,11 @@ export function rehearsalAfter(
 
 function checkAfter(
   before: CheckMemory | undefined,
-  { state, endedSeconds, log }: CheckView,
+  { state, endedSeconds }: CheckView,
   now: number,
 ): CheckMemory | undefined {
   if (state === 'running') return before;
   const endedAt = endedSeconds === undefined ? undefined : now - endedSeconds * 1000;
   const failingSince = state === 'failed' ? (before?.failingSince ?? endedAt) : undefined;
-  return withFields<CheckMemory>({ state }, { endedAt, failingSince, log });
+  return withFields<CheckMemory>({ state }, { endedAt, failingSince });
 }

@@ -3,7 +3,7 @@ import { mapStrings, redacted } from '../../../../crd/mask.ts';
 /** The fields that hold the hash of a password, and the Redis settings whose value is a secret. */
 const secretField = /^(?:hash|passwords|primaryauth)$|-(?:pass|password|secret|token|key)$/;
 /** The words with which findings introduce a program's output, which may hold anything, and that output. */
-const quotedOutput = /(Its last words:|The log of \S+ ends with:).*/s;
+const quotedOutput = /(Its last words:|The log of \S+(?: on \S+)? ends with:).*/s;
 /** A shorter secret occurs inside other text by chance. */
 const minPartLength = 4;
 

@@ -21,6 +21,7 @@ import { NodeScript } from '../../../adapters/hosts/ssh/node-script.ts';
 import { checkSecrets } from '../../../adapters/notify/secret-checks.ts';
 import { anonymousAccess } from '../../../adapters/redis/probe/anonymous-access.ts';
 import { startupConfig } from '../../../loop/execute/persist.ts';
+import { checksAndFilesOf } from '../../../loop/pass/pollers/program-poller.ts';
 import type { ControllerAdvice } from '../../../ports/group-access.ts';
 import { type GroupNode, settingsOf } from '../../../ports/group-nodes.ts';
 import type { TaskContext } from '../../../ports/task.ts';
@@ -149,12 +150,13 @@ async function examineNode(
   const peers = new Map(others.map(({ name, endpoint }) => [`${endpoint.host}:${endpoint.port}`, name]));
   const nowSeconds = Date.now() / 1000;
   const programs = unitsOn(facts.host).flatMap(({ name, notSetUp }) => (notSetUp === true ? [] : name));
-  const [reply, settings, config, configState, containerUnits] = await Promise.all([
+  const [reply, settings, config, configState, containerUnits, checkLogs] = await Promise.all([
     node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
     examinedSettingsOf(node),
     startupConfig(node),
     configStateOf(node, facts),
     programs.length === 0 ? undefined : node.host?.containerUnits?.(programs),
+    checkLogsOf(node, group),
   ]);
   return {
     facts,
@@ -163,6 +165,7 @@ async function examineNode(
     settings,
     ...configState,
     containerUnits,
+    checkLogs,
     ...(config?.kind === 'done' ? { config: config.value } : {}),
     logs: node.name === primary ? await logsOf(node, facts, group) : {},
   };
@@ -196,6 +199,13 @@ async function logsOf(
     return [name, reply?.kind === 'done' ? reply.value : []] as const;
   });
   return Object.fromEntries(await Promise.all(logs));
+}
+
+async function checkLogsOf({ host }: GroupNode, { spec }: GroupFacts): Promise<Record<string, string>> {
+  const { checks } = checksAndFilesOf(spec);
+  const reply = checks.length === 0 ? undefined : await host?.rehearsal?.({ checks, files: [] });
+  const results = reply?.kind === 'done' ? reply.value.checks : [];
+  return Object.fromEntries(results.flatMap(({ unit, log }) => (log?.trim() ? [[unit, log]] : [])));
 }
 
 async function worldReadableSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {

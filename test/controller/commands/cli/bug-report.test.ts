@@ -74,8 +74,8 @@ test('in a crash loop, plan says what is held back, and the report replays witho
     { timeoutMs: 120_000 },
   );
   assert.match(plan, /The controller is holding back the marked actions/);
-  await stage.untilStatus('the check to be quoted', (status) =>
-    JSON.stringify(status).includes('customer-7'),
+  await stage.untilStatus('the failed check', (status) =>
+    JSON.stringify(status).includes('CheckFailed'),
   );
 
   const { text, replay } = await report(stage);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
@@ -25,6 +25,13 @@ test('understudy rehearse runs the checks on the standby, and fails when it coul
   const { outcome, message } = JSON.parse(failed.out) as Record<string, string>;
   assert.equal(outcome, 'refused');
   assert.match(message ?? '', /b: bot-check\.service failed\. Its last words: .*No module named ccxt/);
+  await stage.untilStatus('the failure', ({ findings }) => findings?.[0]?.reason === 'CheckFailed');
+  assert.match((await stage.command('doctor', '--json')).out, /on b ends with:.*No module named ccxt/);
+  const report = join(stage.folder, 'report.json');
+  await stage.command('doctor', '--report', report);
+  assert.doesNotMatch(await readFile(report, 'utf8'), /ccxt/);
+  for (const command of ['status', 'events'])
+    assert.doesNotMatch((await stage.command(command, '--json')).out, /ccxt/, command);
 
   await rm(unit);
   const missing = await stage.command('rehearse');

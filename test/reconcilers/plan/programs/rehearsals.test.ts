@@ -92,7 +92,7 @@ test('a check that is wanted every minute runs every minute, once its last end i
   assert.ok(begun.length === 5 || begun.length === 6, String(begun.length));
 });
 
-test('a check that fails on the standby is a reason why no failover would succeed, with its last words', async () => {
+test('a check that fails on the standby is a reason why no failover would succeed, and status lacks its output', async () => {
   const { group, minutes, say } = await rehearsed();
   say(
     view({
@@ -107,8 +107,9 @@ test('a check that fails on the standby is a reason why no failover would succee
   assert.deepEqual([ready?.status, ready?.reason], ['False', 'CheckFailed']);
   assert.match(
     ready?.message ?? '',
-    /^bot-a\.service could not run on b: .* No module named 'ccxt' To run it again, run: understudy rehearse$/,
+    /^bot-a\.service could not run on b: .* failed there\. To run it again and see its output, run: understudy rehearse$/,
   );
+  assert.doesNotMatch(JSON.stringify(group.status), /ccxt/);
   // While it runs again, the last result stands.
   say(view({ unit: check, state: 'running' }));
   await minutes(0.1);
