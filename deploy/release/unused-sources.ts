@@ -1,4 +1,5 @@
-// Prints the files of the source folders that the image does not need, each with a zero byte, for the Dockerfile to delete.
+// Prints the files of the source folders that the image does not need, each with a zero byte, for the Dockerfile to
+// delete.
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { entryPoints } from '../../controller/ports/shipped-files.ts';
