@@ -5,28 +5,33 @@ x-redis: &redis
   image: redis:8-alpine
   user: redis
   restart: unless-stopped
-  environment:
-    # Without quotes or backslashes. Redis takes it at its first start, and the controller applies a later change.
-    REDISCLI_AUTH: &password ${REDIS_PASSWORD:-only-for-a-trial}
+  depends_on:
+    permissions: { condition: service_completed_successfully }
   # The config file is on the volume, where Redis can save its role in it.
-  # With appendonly, Redis would ignore a dump.rdb that is already there.
+  # With appendonly, Redis ignores dump.rdb, so a server that has one needs a complete AOF first.
+  # Without force, Redis would ignore a stop while it writes that AOF, and be killed before it saves.
   command:
     - sh
     - -ec
     - |
       umask 077
-      case $$(ls -t dump.rdb *.aof */*.aof 2>/dev/null) in dump*) aof=no ;; *) aof=yes ;; esac
-      [ -s redis.conf ] || printf 'appendonly %s\nrequirepass "%s"\n' $$aof "$$REDISCLI_AUTH" >redis.conf
-      exec redis-server /data/redis.conf
+      case $$(ls -t dump.rdb appendonly.aof */*.aof 2>/dev/null) in dump*) aof=no ;; *) aof=yes ;; esac
+      if [ ! -s redis.conf ]; then
+        password=$$(cat /password/redis)
+        printf 'appendonly %s\nrequirepass "%s"\n' $$aof "$$password" >redis.conf
+      fi
+      complete=$$(find . -maxdepth 2 -size +0 ! -name 'temp-*' '(' -name '*.manifest' -o -name appendonly.aof ')' || :)
+      [ ! -e dump.rdb ] || [ -n "$$complete" ] || sed -i 's/^appendonly yes$$/appendonly no/' redis.conf
+      exec redis-server /data/redis.conf --shutdown-on-sigterm force
 
 services:
   redis-a:
     <<: *redis
-    volumes: [redis-a:/data]
+    volumes: [redis-a:/data, password:/password:ro]
 
   redis-b:
     <<: *redis
-    volumes: [redis-b:/data]
+    volumes: [redis-b:/data, password:/password:ro]
 
   controller:
     image: understudy
@@ -34,10 +39,11 @@ services:
     pull_policy: never
     init: true
     restart: unless-stopped
-    entrypoint: [sh, /start-controller.sh]
+    entrypoint: [sh, /usr/local/sbin/understudy]
     command: run --http 0.0.0.0:8080 --log-format text
     environment:
-      REDIS_PASSWORD: *password
+      # Optional, and without quotes or backslashes. The controller gives a changed one to the servers.
+      REDIS_PASSWORD: &password ${REDIS_PASSWORD:-}
       # The controller remembers the previous passwords here, since it must log in to give the nodes a new one.
       RUNTIME_DIRECTORY: /data
       UNDERSTUDY_STATE_DIR: /data
@@ -51,8 +57,12 @@ services:
       UNDERSTUDY_GIT_TOKEN_FROM: ${UNDERSTUDY_GIT_TOKEN_FROM:-}
       UNDERSTUDY_GIT_CA_FROM: ${UNDERSTUDY_GIT_CA_FROM:-}
       UNDERSTUDY_GIT_SIGNERS_FROM: ${UNDERSTUDY_GIT_SIGNERS_FROM:-}
-    # Mount the folder, not the file: an editor replaces the file, and the container would keep the old one.
-    volumes: [./groups:/groups, ./start-controller.sh:/start-controller.sh:ro, controller:/data]
+    volumes:
+      # Mount the folder, not the file: an editor replaces the file, and the container would keep the old one.
+      - ./groups:/groups
+      - ./start-controller.sh:/usr/local/sbin/understudy:ro
+      - controller:/data
+      - password:/password:ro
     ports: ["127.0.0.1:${UNDERSTUDY_WEB_PORT:-8080}:8080"]
     depends_on: &after
       redis-a: { condition: service_started }
@@ -68,15 +78,24 @@ services:
     ports: ["127.0.0.1:${UNDERSTUDY_PROXY_PORT:-6380}:6380"]
     depends_on: *after
 
-  # Runs once. The other containers have users of their own, who cannot read a clone made with a umask of 077.
+  # Runs once, before the others. It makes the clone readable for them, and generates the password.
   permissions:
     image: redis:8-alpine
     network_mode: none
-    entrypoint:
-      [sh, -c, "cd /here && chmod a+rX groups groups/*.y*ml haproxy.cfg start-controller.sh || true"]
-    volumes: [.:/here]
+    working_dir: /here
+    entrypoint: [sh, prepare.sh]
+    environment:
+      REDIS_PASSWORD: *password
+      UNDERSTUDY_GIT: ${UNDERSTUDY_GIT:-}
+    volumes:
+      - .:/here
+      - password:/password
+      - redis-a:/volumes/redis-a:ro
+      - redis-b:/volumes/redis-b:ro
+      - controller:/volumes/controller:ro
 
 volumes:
   redis-a:
   redis-b:
   controller:
+  password:

@@ -1,5 +1,6 @@
 #!/bin/sh
-# The controller's entry point in compose.yaml. It carries the running group over a change of UNDERSTUDY_GIT.
+# The understudy command in the controller's container of compose.yaml, also for `docker compose exec`.
+# It supplies the generated password, and carries the running group over a change of UNDERSTUDY_GIT.
 # No -e: a full volume must not keep the controller from starting.
 set -u
 
@@ -12,5 +13,6 @@ copy_groups() {
   fi
 }
 
+export REDIS_PASSWORD="${REDIS_PASSWORD:-$(cat /password/redis)}"
 [ "${1:-}" != run ] || copy_groups
-exec understudy "$@"
+exec /usr/local/bin/understudy "$@"

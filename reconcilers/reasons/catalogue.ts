@@ -247,6 +247,7 @@ export const catalogue = {
   "unreadable-secret": {"severity":"warning"},
   "single-sentinel": {"severity":"info"},
   "mail-without-tls": {"severity":"warning","step":"Remove that option from the URL."},
+  "published-password": {"severity":"warning"},
   "postgres-unverified": {"severity":"warning","step":"Set sslmode=verify-full."},
   "backup-store": {"severity":"warning","step":"Check the address, host key and credentials in spec.backup.to."},
   "reach": {"severity":"critical","step":"Check bind, the firewalls and the route."},

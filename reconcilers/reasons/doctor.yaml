@@ -49,6 +49,11 @@ reasons:
     meaning: The SMTP URL has `?requireTLS=false`, so its password is sent without TLS if the server offers no STARTTLS.
     remedy: Remove that option from the URL.
     repaired: { ground: reach }
+  published-password:
+    severity: warning
+    meaning: Redis has a password that the Compose file once gave to every installation.
+    remedy: Set [a new password](../docker.md#a-new-password).
+    repaired: { ground: reach }
   postgres-unverified:
     severity: warning
     meaning: A PostgreSQL connection does not fully verify the server's certificate, although it is valid.

@@ -1,6 +1,16 @@
 /** Write downtime after `docker kill` of the primary. It runs beside the engine of test/e2e/docker/main.ts. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { addressOf, freshClone, nodes, proxy, removeAll, settled, sh } from '../e2e/docker/trial.ts';
+import { cliOn } from '../e2e/docker/guide.ts';
+import {
+  addressOf,
+  containerOf,
+  freshClone,
+  nodes,
+  proxy,
+  removeAll,
+  settled,
+  sh,
+} from '../e2e/docker/trial.ts';
 import { Writer } from '../e2e/docker/writer.ts';
 import { until } from '../support/redis/until.ts';
 import { type Contest, counted, own } from './contest.ts';
@@ -16,9 +26,9 @@ async function withUnderstudy(): Promise<Writer> {
 
 /** The same two servers, with three Sentinels in place of the controller and the proxy. */
 async function withSentinels(): Promise<Writer> {
-  const { password } = proxy;
-  const redis = (node: string, command: string) => sh(`docker compose exec ${node} redis-cli ${command}`);
   await sh(`docker compose up -d ${nodes.join(' ')}`);
+  const { password } = proxy;
+  const redis = (node: string, command: string) => cliOn(containerOf(node), command);
   const primary = await addressOf('understudy-redis-a-1');
   await redis('redis-b', `config set masterauth ${password}`);
   await redis('redis-b', `replicaof ${primary} 6379`);

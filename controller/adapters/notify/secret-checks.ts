@@ -10,6 +10,10 @@ import { plainLoginWarning, smtpUrl } from './email.ts';
 const connectMs = 5_000;
 const unverifiedAdvice =
   "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.";
+/** A Compose installation keeps this password until its owner changes it, because its clients use it. */
+const publishedPassword = 'only-for-a-trial';
+const publishedAdvice =
+  'The password of Redis is published, so whoever reaches its port can read and change the data. To replace it, see docs/docker.md#a-new-password.';
 
 /** Reads every secret that the spec names, and reports those that are unreadable or unsafe. */
 export async function checkSecrets(
@@ -26,6 +30,8 @@ export async function checkSecrets(
     try {
       const value = await secrets.read(source, { field, isPassword, namespace });
       const text = value.current.reveal().trim();
+      if (field === 'spec.redis.auth.passwordFrom' && text === publishedPassword)
+        return finding('published-password', publishedAdvice);
       if (field.endsWith('.smtpFrom')) return finding('mail-without-tls', plainLoginWarning(smtpUrl(text)));
       if (!field.endsWith('.postgres.connectionFrom')) return [];
       const isLax = await skipsVerification(text, connectMs, source.secret !== undefined);

@@ -9,7 +9,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { until } from '../../support/redis/until.ts';
-import { assertKeysKept, assertOrdinaryReplication, begin, cliOn, fill, scriptsOf } from './guide.ts';
+import {
+  assertKeysKept,
+  assertOrdinaryReplication,
+  begin,
+  cliOn,
+  fill,
+  leaveSnapshotIn,
+  scriptsOf,
+} from './guide.ts';
 import {
   addressOf,
   clone,
@@ -25,21 +33,16 @@ import {
 
 const variables = { REDISCLI_AUTH: 'a/password+of=the-shop' };
 
-/** Leaves a volume as a container with the image's defaults does: with its keys in a snapshot only. */
-async function leaveSnapshotIn(volume: string): Promise<void> {
-  await sh(`docker run -d --name earlier -u redis -v ${volume}:/data redis:8-alpine`);
-  await fill('earlier');
-  await sh('docker stop earlier; docker rm earlier');
-}
-
 test('the trial switches over by an edit, survives a crash and follows Git', async (t) => {
   const startWriter = begin(t);
-  const [up = '', edit = '', kill = '', start = '', follow = ''] = scriptsOf('Try it');
+  const [up = '', showPassword = '', edit = '', kill = '', start = '', follow = ''] = scriptsOf('Try it');
   await leaveSnapshotIn('understudy_redis-a');
   // As in a clone that was made with a umask of 077.
   await sh('chmod -R go= .');
   await sh(up, clone);
   const writer = startWriter(proxy);
+  assert.match(proxy.password, /^[\da-f]{64}$/);
+  assert.equal(await sh(showPassword), proxy.password);
   assert.equal(await settled(), 'redis-a');
   assert.match(await (await fetch('http://localhost:8080')).text(), /<html/i);
   await writer.progress();

@@ -7,13 +7,22 @@ import { ownVersion } from '../../../controller/ports/own-version.ts';
 import { Origin } from '../../controller/commands/git/origin.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { until } from '../../support/redis/until.ts';
-import { firstComposeFile } from '../../support/releases.ts';
-import { repository } from '../../support/repository.ts';
 import { keyIn, Sshd } from '../../support/ssh/sshd.ts';
 import { assertKeysKept, assertOrdinaryReplication, begin, cliOn, fill, scriptsOf } from './guide.ts';
-import { clone, composeFolder, nodes, otherThan, proxy, settled, sh, writableAmong } from './trial.ts';
+import { buildStandIn, cloneRelease } from './release.ts';
+import {
+  clone,
+  composeFolder,
+  containerOf,
+  nodes,
+  otherThan,
+  proxy,
+  publishedPassword,
+  settled,
+  sh,
+  writableAmong,
+} from './trial.ts';
 
-const containerOf = (service: string): string => `understudy-${service}-1`;
 const understudy = (args: string): Promise<string> =>
   sh(`docker compose exec controller understudy ${args} 2>&1`);
 const run = (script: string, variables: object = {}): Promise<string> =>
@@ -73,26 +82,12 @@ test('the trial follows signed commits over SSH, and no unsigned one', async (t)
   await assertKeysKept(containerOf('redis-a'));
 });
 
-/** Leaves a clone of the released Compose folder, whose origin has today's. */
-async function cloneRelease(): Promise<void> {
-  const commit = 'git add . && git commit -qm Release';
-  await sh(
-    `rm -r deploy; git init -q -b main; git config user.name ops; git config user.email ops@example.org
-    git -C ${repository} archive ${firstComposeFile} deploy/compose | tar -x; ${commit}
-    git switch -qc next; rm -r deploy/compose; cp -R ${repository}/deploy/compose deploy; ${commit}
-    git switch -q main; git branch -qu next`,
-    clone,
-  );
-}
-
 test('a released trial goes through an upgrade and the daily life of the guide, and keeps its keys', async (t) => {
   const startWriter = begin(t);
   const [newPassword = '', finish = '', addServer = '', backUp = '', upgrade = '', replace = '', ...rest] =
     scriptsOf('Daily life');
   const [third = '', report = '', leave = ''] = rest;
-  t.after(() => sh('docker tag understudy:plain understudy'));
-  await sh('docker tag understudy understudy:plain; docker tag understudy:released understudy');
-  await cloneRelease();
+  await cloneRelease(t);
   await sh('docker compose up -d');
   await settled();
   await fill(containerOf('redis-a'));
@@ -110,13 +105,12 @@ test('a released trial goes through an upgrade and the daily life of the guide, 
     await sh('git diff --quiet next compose.yaml; docker compose restart controller');
     assert.equal(await settled(), 'redis-b');
     await switchOver('redis-a');
-    assert.match(await understudy('--version'), /^0\.7\.0/);
+    assert.ok(!(await understudy('--version')).startsWith(ownVersion()));
   });
 
   await t.test('the controller is upgraded alone, and then each Redis', async () => {
     const before = await idsOf(nodes);
-    // This engine has no network to build with.
-    await run(upgrade.replace('docker compose build', 'docker tag understudy:plain understudy'));
+    await run(upgrade.replace('docker compose build', buildStandIn));
     const primary = await settled();
     assert.ok((await understudy('--version')).startsWith(ownVersion()));
     assert.equal(await idsOf(nodes), before);
@@ -145,7 +139,8 @@ test('a released trial goes through an upgrade and the daily life of the guide, 
     writer = startWriter(target);
     await sh('docker compose down; docker compose up -d');
     await settled();
-    for (const node of nodes) assert.doesNotMatch(await cliOn(containerOf(node), 'ping'), /PONG/);
+    for (const node of nodes)
+      assert.doesNotMatch(await cliOn(containerOf(node), 'ping', publishedPassword), /PONG/);
     await writer.progress();
   });
 

@@ -49,6 +49,13 @@ export async function fill(container: string, password?: string): Promise<void> 
   await untilReply(container, `eval "${script}" 0`, /^filled$/, password);
 }
 
+/** Leaves a volume as a container with the image's defaults does: with a snapshot, and no AOF. */
+export async function leaveSnapshotIn(volume: string, hasKeys = true): Promise<void> {
+  await sh(`docker run -d --name earlier -u redis -v ${volume}:/data redis:8-alpine`);
+  await (hasKeys ? fill('earlier') : untilReply('earlier', 'ping', /^PONG$/));
+  await sh('docker stop earlier; docker rm earlier');
+}
+
 export async function assertKeysKept(container: string, password?: string): Promise<void> {
   await untilReply(container, 'ping', /^PONG$/, password);
   const count = await cliOn(container, `eval "return #redis.call('keys', 'old:*')" 0`, password);

@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildImageArchive } from '../../deploy/image-build.ts';
-import { firstComposeFile } from '../../support/releases.ts';
 import { repository } from '../../support/repository.ts';
 import { unpackRelease } from '../kubelet/cluster/images.ts';
 
@@ -12,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), 'understudy-docker-'));
 try {
   // The engine has no network, so it cannot build the images itself.
   const released = join(folder, 'released');
-  unpackRelease(released, firstComposeFile);
+  unpackRelease(released);
   for (const [tag, source] of Object.entries({ latest: repository, released }))
     await buildImageArchive(source, join(folder, `${tag}.tar`), `docker.io/library/understudy:${tag}`);
   const args = [join(import.meta.dirname, 'images.sh'), folder, ...process.argv.slice(2)];

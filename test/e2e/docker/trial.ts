@@ -1,6 +1,6 @@
 /** The Compose file on the engine of main.ts, in a copy that tests may edit. */
 import { execFile } from 'node:child_process';
-import { cpSync, globSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Status } from '../../../crd/status.ts';
@@ -9,8 +9,18 @@ import { repository } from '../../support/repository.ts';
 
 export const clone = '/run/clone';
 export const composeFolder = join(clone, 'deploy/compose');
-export const proxy = { host: '127.0.0.1', port: 6380, password: 'only-for-a-trial' } as const;
+/** The password of a released Compose file, which generates none. */
+export const publishedPassword = 'only-for-a-trial';
+const passwordFile = '/var/lib/docker/volumes/understudy_password/_data/redis';
+export const proxy = {
+  host: '127.0.0.1',
+  port: 6380,
+  get password(): string {
+    return existsSync(passwordFile) ? readFileSync(passwordFile, 'utf8').trim() : publishedPassword;
+  },
+};
 export const nodes = ['redis-a', 'redis-b'] as const;
+export const containerOf = (service: string): string => `understudy-${service}-1`;
 
 /** Runs a script that must succeed, and returns its output. */
 export async function sh(script: string, cwd = composeFolder, variables: object = {}): Promise<string> {
