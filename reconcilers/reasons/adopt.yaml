@@ -62,9 +62,14 @@ reasons:
     meaning: Another failover agent, such as Sentinel, runs on a host. `setup --paused` only warns.
     remedy: Take Redis out of its control, then stop it. For Sentinel, [migrate](../migrating-from-sentinel.md).
     repaired: { ground: reach }
+  starts-as-replica:
+    severity: critical
+    meaning: A server that `adopt` got as a URL starts as a replica, and cannot save another role. After a failover to it, a restart would replace its data with an older copy.
+    remedy: Restart it [without `replicaof`](../docker.md#a-standby-that-starts-as-a-replica).
+    repaired: { ground: reach }
   no-config-file:
     severity: warning
-    meaning: A server that `adopt` got as a URL has no config file, so it forgets its role when it restarts.
+    meaning: A server that `adopt` got as a URL has no config file, so it forgets its role and settings when it restarts.
     remedy: Start it [from a file that it can write](../docker.md#give-a-container-a-config-file).
     repaired: { ground: reach }
   redis-without-unit:

@@ -285,6 +285,7 @@ export const catalogue = {
   "no-password": {"severity":"critical","setup":"warns","step":"Give every node and your programs the same password."},
   "passwords-differ": {"severity":"critical","step":"Set the same requirepass and masterauth on each."},
   "other-agent": {"severity":"critical","step":"Take Redis out of its control, then stop it."},
+  "starts-as-replica": {"severity":"critical"},
   "no-config-file": {"severity":"warning"},
   "redis-without-unit": {"severity":"warning","step":"Run Redis as a service."},
   "units-differ": {"severity":"warning","step":"Use the same name on each."},

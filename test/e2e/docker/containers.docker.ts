@@ -195,7 +195,7 @@ async function crash(container: string, standby: string, conditions?: string[]):
   await until('a failover', async () => (await cli(standby, 'incr order')) === '2', { everyMs: 200 });
 }
 
-/** Starts a primary with keys in snapshots only and its replica, and adopts them. */
+/** Starts a primary with keys in snapshots only and a standby with --replicaof, adopts them, and takes the guide's step. */
 async function adoptContainers(): Promise<void> {
   const run = (name: string, options: string) =>
     `docker run -d --name ${name} --network shop -u redis -v ${name}:/data redis:8-alpine redis-server \
@@ -204,11 +204,14 @@ async function adoptContainers(): Promise<void> {
   await sh(['docker network create shop', ...servers].join('\n'), clone, variables);
   await fill('redis-a', variables.REDISCLI_AUTH);
   const said = await sh(scriptsOf('Your own containers').join(''), clone, variables);
-  assert.match(said, /has no config file/);
+  assert.match(said, /started with replicaof.*The group is paused/s);
   assert.ok(!said.includes(variables.REDISCLI_AUTH));
+  await sh(`docker stop redis-b; docker rm redis-b; ${run('redis-b', '')}`, clone, variables);
+  await until('redis-b', async () => /PONG/.test(await cliOn('redis-b', 'ping', variables.REDISCLI_AUTH).catch(() => '')));
+  await sh(scriptsOf('A standby that starts').join(''), clone, variables);
 }
 
-test('two commands make two running containers survive a crash', async (t) => {
+test('two running containers survive a crash once they are adopted', async (t) => {
   begin(t);
   await adoptContainers();
   // Without config files, FailoverReady warns of the next restart.
