@@ -3,7 +3,9 @@ import { asObstacle, byUrgency, type DoctorFinding } from '../doctor/doctor-find
 import type { RedisView } from '../facts/observation.ts';
 import { modulesInFileOnly } from '../plan/settings/config-rewrite.ts';
 import type { Finding } from '../reasons.ts';
+import { isCache } from './aof-default.ts';
 import { type RerunCommand, redisObstacles, tlsFlags } from './obstacles.ts';
+import { fixedReplicaRole, type StartView } from './start-role.ts';
 import { isLocal, type SurveyedHost, type SurveyedInfo } from './surveyed-host.ts';
 
 interface ServerView {
@@ -15,9 +17,8 @@ interface ServerView {
   readonly replicationId: string | undefined;
   /** The port of `info.follows`. */
   readonly primaryPort: number;
-  readonly hasConfigFile: boolean;
-  /** The loaded modules, except built-in ones. */
-  readonly modules: readonly string[];
+  /** Absent for a Sentinel. */
+  readonly start: StartView | undefined;
   readonly hasSentinel: boolean;
   /** The server has another address than the one that was dialled, as behind a published port. */
   readonly isBehindProxy: boolean;
@@ -97,12 +98,18 @@ const watchedBySentinel: ServerCheck = (server) => {
 };
 
 const noConfigFile: ServerCheck = (server) => {
-  const view = answerOf(server);
-  if (view?.hasConfigFile !== false) return undefined;
+  const config = answerOf(server)?.start?.config;
+  if (config === undefined || config.file !== undefined) return undefined;
   const modules =
-    view.modules.length === 0 ? '' : ` It has modules (${view.modules.join(', ')}). ${modulesInFileOnly}`;
-  const message = `Redis on ${server.name} has no config file, so it forgets its role when it restarts, and may then overwrite newer data. Start it from a file that it can write, with the same options and its data saved first. See docs/docker.md#give-a-container-a-config-file.${modules}`;
+    config.modules.length === 0 ? '' : ` It has modules (${config.modules.join(', ')}). ${modulesInFileOnly}`;
+  const message = `Redis on ${server.name} has no config file, so it forgets its role and the controller's settings when it restarts. Start it from a file that it can write, with the same options and its data saved first. See docs/docker.md#give-a-container-a-config-file.${modules}`;
   return { reason: 'no-config-file', message };
+};
+
+const startsAsReplica: ServerCheck = (server) => {
+  const { start, settings = {} } = answerOf(server) ?? {};
+  // A restart empties a cache in any role.
+  return start === undefined || isCache([settings]) ? undefined : fixedReplicaRole(server.name, start);
 };
 
 /** `blocking` prevents generating the group's file. `others` has the most urgent first. */
@@ -116,6 +123,8 @@ export function serverObstacles(
   const [unanswered, { blocking, others }] = [run(noAnswer, sharedName), redisObstacles(hosts, rerun)];
   return {
     blocking: unanswered.length > 0 ? unanswered : blocking,
-    others: [...others, ...run(publishedOnLoopback, watchedBySentinel, noConfigFile)].sort(byUrgency),
+    others: [...others, ...run(publishedOnLoopback, watchedBySentinel, startsAsReplica, noConfigFile)].sort(
+      byUrgency,
+    ),
   };
 }

@@ -51,8 +51,7 @@ function notWrittenAdvice(
     };
   const why = 'After a restart it would have its old role again, and newer data could be overwritten.';
   if (data !== undefined && file === undefined) {
-    const step =
-      'Start it with a redis.conf in a folder that it may write, and move replicaof from the command line into that file.';
+    const step = 'Start it without replicaof, and with a redis.conf in a folder that it may write.';
     return { fact: `${node}'s Redis was started without a config file.`, why, step };
   }
   const ifDenied = 'Redis needs its config file in a folder of its own, and must be able to write both.';

@@ -2,9 +2,9 @@ import { persistenceSettings } from '../../../reconcilers/adopt/aof-default.ts';
 import type { SurveyedServer } from '../../../reconcilers/adopt/server-obstacles.ts';
 import { type Command, errorOf, list, textOf } from './answers.ts';
 import type { RedisNodeOptions } from './options.ts';
-import { configFileOf, parseInfo } from './probe/info.ts';
-import { loadedModules } from './probe/loaded-config.ts';
+import { parseInfo } from './probe/info.ts';
 import { surveyInfo } from './survey-info.ts';
+import { surveyStart } from './survey-start.ts';
 import { type NoAnswer, viewOfErrorReply } from './transport/classify-fault.ts';
 import { Connection } from './transport/connection.ts';
 import { droppedView } from './transport/persistent-connection.ts';
@@ -29,6 +29,8 @@ export async function surveyServer(
   const { connection } = opened;
   const settings = persistenceSettings.map((name): Command => ['config', 'GET', name]);
   const reply = await connection.run([['info'], ['client', 'LIST'], ...settings], timeoutMs);
+  const start =
+    reply.kind === 'answered' ? await surveyStart(connection, login.username, timeoutMs) : undefined;
   connection.close();
   if (reply.kind !== 'answered') return { state: 'silent' };
   const [text = '', clients = ''] = reply.answers.map(textOf);
@@ -36,6 +38,7 @@ export async function surveyServer(
   // A Sentinel has no CONFIG, and its mode is the better explanation.
   const error = info.mode === 'standalone' ? reply.answers.map(errorOf).find(Boolean) : undefined;
   if (error !== undefined) return viewOfErrorReply(error);
+  if (info.mode === 'standalone' && start === undefined) return { state: 'silent' };
   const fields = parseInfo(text);
   return {
     state: 'answers',
@@ -44,8 +47,7 @@ export async function surveyServer(
     runId: fields.get('run_id'),
     replicationId: fields.get('master_replid'),
     primaryPort: Number(fields.get('master_port')),
-    hasConfigFile: configFileOf(fields) !== undefined,
-    modules: loadedModules(text),
+    start,
     hasSentinel: / name=sentinel-\S+-cmd /.test(clients),
     isBehindProxy: connection.isBehindProxy,
   };
