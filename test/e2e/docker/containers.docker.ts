@@ -207,7 +207,9 @@ async function adoptContainers(): Promise<void> {
   assert.match(said, /started with replicaof.*The group is paused/s);
   assert.ok(!said.includes(variables.REDISCLI_AUTH));
   await sh(`docker stop redis-b; docker rm redis-b; ${run('redis-b', '')}`, clone, variables);
-  await until('redis-b', async () => /PONG/.test(await cliOn('redis-b', 'ping', variables.REDISCLI_AUTH).catch(() => '')));
+  await until('redis-b', async () =>
+    /PONG/.test(await cliOn('redis-b', 'ping', variables.REDISCLI_AUTH).catch(() => '')),
+  );
   await sh(scriptsOf('A standby that starts').join(''), clone, variables);
 }
 

@@ -26,7 +26,10 @@ const cases: readonly (readonly [string, StartView, RegExp?])[] = [
   ['a replica with modules', { ...replica, ...having({ modules: ['json'] }) }, /modules/],
   ['a replica with ACL users', { ...replica, ...having({ users: ['shop'] }) }, /ACL users/],
   ['a container with a mounted file', { ...replica, processId: 1 }, /outside its data folder/],
-  ['a container with its file on the volume', { ...replica, processId: 1, ...having({ file: '/data/r.conf' }) }],
+  [
+    'a container with its file on the volume',
+    { ...replica, processId: 1, ...having({ file: '/data/r.conf' }) },
+  ],
 ];
 
 for (const [server, start, message] of cases)

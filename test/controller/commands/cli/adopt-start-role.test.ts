@@ -11,8 +11,14 @@ async function staged(t: TestContext, save: string) {
   await stage.startServers({ inSync: true });
   const adopt = async (): Promise<{ said: string; isPaused: boolean }> => {
     rmSync(stage.file, { force: true });
-    const { out } = await stage.command('adopt', ...stage.nodes.map(({ port }) => `redis://127.0.0.1:${port}`));
-    return { said: out.replace(/\s+/g, ' '), isPaused: /paused: true/.test(readFileSync(stage.file, 'utf8')) };
+    const { out } = await stage.command(
+      'adopt',
+      ...stage.nodes.map(({ port }) => `redis://127.0.0.1:${port}`),
+    );
+    return {
+      said: out.replace(/\s+/g, ' '),
+      isPaused: /paused: true/.test(readFileSync(stage.file, 'utf8')),
+    };
   };
   return { stage, adopt };
 }

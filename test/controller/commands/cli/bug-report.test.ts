@@ -74,9 +74,7 @@ test('in a crash loop, plan says what is held back, and the report replays witho
     { timeoutMs: 120_000 },
   );
   assert.match(plan, /The controller is holding back the marked actions/);
-  await stage.untilStatus('the failed check', (status) =>
-    JSON.stringify(status).includes('CheckFailed'),
-  );
+  await stage.untilStatus('the failed check', (status) => JSON.stringify(status).includes('CheckFailed'));
 
   const { text, replay } = await report(stage);
   assert.doesNotMatch(text, /customer-7/);
