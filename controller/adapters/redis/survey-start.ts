@@ -21,14 +21,15 @@ export async function surveyStart(
   ]);
   if (config.kind !== 'done' || reply.kind !== 'done') return undefined;
   const [everything, dir] = reply.value;
-  const info = parseInfo(textOf(everything));
+  const text = textOf(everything);
+  const info = parseInfo(text);
   const host = info.get('master_host');
-  const calls: readonly string[] = textOf(everything).match(roleCommandCalls) ?? [];
+  const calls: readonly string[] = text.match(roleCommandCalls) ?? [];
   return {
     config: config.value,
     ...(host !== undefined && { replicaOf: { host, port: Number(info.get('master_port')) } }),
     roleCommands: calls.reduce((sum, one) => sum + Number(one), 0),
-    processId: Number(info.get('process_id')),
+    processId: Number(/^process_id:(\d+)/m.exec(text)?.[1]),
     dataFolder: list(dir)[1] ?? '',
   };
 }

@@ -221,6 +221,21 @@ test('two running containers survive a crash once they are adopted', async (t) =
   await assertKeysKept('redis-b', variables.REDISCLI_AUTH);
 });
 
+test('adopt leaves a group paused whose standby gets its role from a mounted file', async (t) => {
+  begin(t);
+  const run = (name: string, line: string) =>
+    `printf 'protected-mode no\\n${line}\\n' >${name}.conf
+    docker run -d --name ${name} --network shop -v "$PWD/${name}.conf:/etc/redis.conf:ro" redis:8-alpine \
+      sh -c 'exec redis-server /etc/redis.conf'`;
+  const servers = [run('redis-a', ''), run('redis-b', 'replicaof redis-a 6379')];
+  await sh(['docker network create shop', ...servers].join('\n'), clone);
+  const said = await sh(scriptsOf('Your own containers').join(''), clone);
+  assert.match(
+    said.replace(/\s+/g, ' '),
+    /redis-b was started with replicaof.*outside its data folder.*is paused/,
+  );
+});
+
 test('adopted containers keep their keys through config files, a crash, a new password and teardown', async (t) => {
   begin(t);
   await adoptContainers();
