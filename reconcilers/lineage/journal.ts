@@ -12,6 +12,8 @@ interface Start extends Position {
   readonly isClean: boolean;
   /** The position in the header of the RDB that it has loaded. */
   readonly header?: Position;
+  /** The size of the AOF's files that it has loaded. */
+  readonly aofBytes?: number;
 }
 
 /** A stop of Redis. The position was read just before, so the files may have more of that replication stream. */

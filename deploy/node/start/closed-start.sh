@@ -62,9 +62,9 @@ is_in_acl_file() {
 # Returns 0 if this is the assigned primary, and Redis is still closed from its start or does not answer.
 awaits_opening() { is_assigned_primary && { ! read_fence || [ "$value" = $closed_at_start ]; }; }
 
-# Makes one attempt to open Redis, unless a controller is connected or a peer has taken over. It opens nothing
-# before $open_at, except after a clean restart with every peer a replica. Prints lines for the log; the
-# status is unused.
+# Makes one attempt to open Redis, unless a controller is connected, or a peer has taken over or may have more
+# data (awaits_peer_data in lost-data.sh). It opens nothing before $open_at, except after a clean restart with
+# every peer a replica. Prints lines for the log; the status is unused.
 #
 # Sets $successor to the peer that has taken over. That is kept until the peer answers as a replica, since one
 # that is down for a moment is still the successor.
@@ -82,6 +82,7 @@ open_unless_replaced() {
   [ -z "$successor" ] || return 0
   time_until "$open_at"
   [ $left -le 0 ] || { [ -n "$history" ] && [ $are_replicas = yes ]; } || return 0
+  ! awaits_peer_data || return 0
   # The peers may have taken seconds.
   ! controller_asks && read_record && is_assigned_primary && read_fence && [ "$value" = $closed_at_start ] &&
     [ "$(set_fence "$(open_value)")" = OK ] &&

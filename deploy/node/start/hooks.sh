@@ -29,6 +29,8 @@
 #   $history    the replication ID from before a clean stop, while Redis has exactly that data; else empty
 #   $process    the run ID of Redis; note_start (journal.sh) sets this and $history
 #   $open_at    the uptime, in hundredths of a second, from which the node may open Redis
+#   $give_up_at, $is_aof_intact, $reported_wait
+#               the state of the wait for a peer's data (lost-data.sh)
 #   $sightings  how many checks in a row have found a controller connected
 
 # Writes $run/redis-options, which systemd appends to Redis's command line, where options override the config
@@ -132,16 +134,17 @@ save_for_restart() {
 # reboot. It returns when neither awaits_opening nor may_readmit holds.
 after_redis_start() {
   local own_user primary fence redis_port named_peers redis_host='' login_folder="$lib/start" info value
-  local history='' process='' successor='' sightings=0 open_at
+  local history='' process='' successor='' sightings=0 open_at give_up_at is_aof_intact=no reported_wait=''
   await_start || return 0
   [ -z "$history" ] || ! awaits_opening || open_unless_replaced
-  while read_record && { awaits_opening || may_readmit; } && sleep 1; do
+  while read_record && { awaits_opening || { forget_loss; may_readmit; }; } && sleep 1; do
     # $run/starting exists from before_redis_start until note_start has seen the new process.
     # Redis may restart without this unit.
     [ ! -e "$run/starting" ] || await_start || return 0
     find_redis
     if controller_asks; then
       sightings=$((sightings + 1))
+      defer_to_controller
     elif is_loaded; then
       sightings=0
       [ -z "$history" ] || is_still_whole || history=''
@@ -158,8 +161,8 @@ may_readmit() {
   if [ "$primary" = - ]; then is_assigned_primary; else [ -n "$history" ]; fi
 }
 
-# Waits until Redis has loaded its data, runs note_start for a new process, and sets $open_at. Returns 1 if
-# the start record is gone.
+# Waits until Redis has loaded its data, runs note_start for a new process, and sets $open_at and
+# $give_up_at. Returns 1 if the start record is gone.
 await_start() {
   local failures=0
   while read_record || return 1; do
@@ -171,7 +174,7 @@ await_start() {
   done
   uptime_now
   hundredths "$up"
-  open_at=$((hundredths + controller_grace))
+  open_at=$((hundredths + controller_grace)) give_up_at=$((hundredths + peer_wait))
 }
 # Returns 0 if Redis answers and has loaded its data. Sets $info to INFO persistence.
 is_loaded() { info=$(ask_redis info persistence) && field loading && [ "$value" = 0 ]; }

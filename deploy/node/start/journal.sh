@@ -2,8 +2,9 @@
 # and promotions of its Redis, oldest first (docs/design/start-hook.md#the-journal). The controller takes
 # entries as proofs of what data a node has, so whatever is uncertain is left out.
 #
-# ID and OFFSET are a position in the replication stream, and HEADER is that of the loaded RDB file:
-#   start ID OFFSET ROLE clean|unclean RUN_ID [HEADER_ID HEADER_OFFSET]
+# ID and OFFSET are a position in the replication stream, and HEADER is that of the loaded RDB file. BYTES is
+# the size of the loaded AOF:
+#   start ID OFFSET ROLE clean|unclean RUN_ID [HEADER_ID HEADER_OFFSET | aof BYTES]
 #   stop ID OFFSET ROLE clean|unclean
 #   promotion ID OFFSET PREVIOUS_ID
 #
@@ -12,11 +13,11 @@
 # Terms and shared globals: deploy/node/README.md.
 # Reads: $lib, $run, $newline, $limiter, $directives (read_config), $info, and $primary (read_record in
 #   record.sh), which is - on the primary itself.
-# Sets: $process, $history, $info and $value (note_start).
+# Sets: $process, $history, $is_aof_intact, $info and $value (note_start).
 # Borrows: `field NAME` (readmission.sh) sets $value from the INFO reply in $info. From clean-stop.sh,
 #   storage_settings prints which files Redis loads, and data_files their sizes and times. take_clean_stop
 #   returns 0 after a clean stop, and sets $history and $storage to the replication ID and the files of that
-#   stop.
+#   stop. From lost-data.sh, inspect_aof prints "INTACT BYTES STORAGE", and note_loss records that data is lost.
 
 # Adds an entry, and flushes it to disk. Returns non-zero if that fails.
 append_entry() { # ENTRY; call it through with_record_lock
@@ -39,13 +40,15 @@ note_promotion() {
 }
 
 # Runs before Redis starts, and leaves what is known of the data files in $run/starting for note_start, a line
-# each: the ID and the storage settings of a clean stop, the position in the RDB's header, and that file's
-# size, time and name. Returns non-zero if it cannot write.
+# each: the ID and the storage settings of a clean stop, the position in the RDB's header, that file's
+# size, time and name, and what inspect_aof prints. Returns non-zero if it cannot write.
 inspect_files() {
-  local history storage rdb
+  local history storage folder rdb files
   take_clean_stop || history='' storage=''
-  rdb=$(cd -- "$(configured dir .)" 2>/dev/null && pwd -P)/$(configured dbfilename dump.rdb)
-  replace "$run/starting" "$history$newline$storage$newline$(rdb_position "$rdb")$newline$(data_files "rdb $rdb")"
+  folder=$(cd -- "$(configured dir .)" 2>/dev/null && pwd -P)
+  rdb=$folder/$(configured dbfilename dump.rdb)
+  files=$(rdb_position "$rdb")$newline$(data_files "rdb $rdb")$newline$(inspect_aof "$folder")
+  replace "$run/starting" "$history$newline$storage$newline$files"
 }
 
 # Prints "ID OFFSET" from the header of an RDB file, or returns 1. After 9 bytes of magic, each field of the
@@ -74,14 +77,16 @@ rdb_position() { # FILE
 # Adds the start entry once Redis has loaded. Sets $process to its run ID, and $history to the replication ID
 # of a clean stop if Redis has all the data of that stop. Returns 1 if Redis does not answer.
 note_start() {
-  local storage header rdb loaded position state=unclean
-  { read -r history && read -r storage && read -r header && read -r rdb; } <"$run/starting"
+  local storage header rdb aof_bytes=0 aof='' loaded position state=unclean
+  { read -r history && read -r storage && read -r header && read -r rdb && read -r is_aof_intact aof_bytes aof; } <"$run/starting"
   loaded=$(storage_settings) && info=$(ask_redis info all) && position=$(position) && field run_id || return 1
   process=$value
   rm -f "$run/starting"
-  has_only_its_files || history='' header=''
+  has_only_its_files || history='' header='' aof=''
   [ "$loaded" = "$storage" ] || history=''
   { [ "${loaded%% *}" = rdb ] && [ "$(data_files "$loaded")" = "$rdb" ]; } || header=''
+  if [ "$loaded" = "$aof" ]; then header="aof $aof_bytes"; else is_aof_intact=no; fi
+  [ -n "$history" ] || [ "$is_aof_intact" = yes ] || has_loaded_files "$loaded" "$rdb" "$aof_bytes" || note_loss
   [ -z "$history" ] || case $(tail -n 1 "$lib/start/journal" 2>/dev/null) in "stop $history "*' clean') state=clean ;; esac
   with_record_lock append_entry "start $position $state $process${header:+ $header}" || :
 }

@@ -19,7 +19,11 @@ const markOf = (node: string): string => `understudy-group-${'1'.repeat(16)}-${n
 const marks = ['#', ...['a', 'b'].map((node) => `# mark ${userOf(node)} ${markOf(node)}`)].join('\n');
 
 /** A guarded primary a and its replica b. Their config files know nothing of that. */
-async function pair(t: TestContext, options: RedisServerOptions): Promise<[HookedNode, HookedNode]> {
+async function pair(
+  t: TestContext,
+  options: RedisServerOptions,
+  fence: string = fenceValues.fenced,
+): Promise<[HookedNode, HookedNode]> {
   const common = { password: 'secret', ...options, settings: { 'repl-diskless-sync-delay': '0' } };
   const { password } = common;
   const login = password && `user default on #${hash('sha256', password)} ~* &* +@all\n`;
@@ -43,9 +47,9 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
     );
     return node;
   };
-  await a.call('CONFIG', 'SET', 'min-replicas-to-write', fenceValues.fenced);
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', fence);
   return [
-    await hooked(a, 'a', ['-', '1', `${a.port}`, `b=${b.host}:${b.port}`]),
+    await hooked(a, 'a', ['-', fence, `${a.port}`, `b=${b.host}:${b.port}`]),
     await hooked(b, 'b', [`${a.host}:${a.port}`, '0', `${b.port}`, `a=${a.host}:${a.port}`]),
   ];
 }
@@ -193,6 +197,61 @@ test('a crashed primary opens after 2 s with its peer down, and names no RDB tha
   assert.equal(await a.fenceAfter(2), fenceValues.fenced);
   const { isClean, header } = await lastStart(a);
   assert.deepEqual([isClean, header, (await a.probe()).journal?.length], [false, undefined, 8]);
+});
+
+const { off, closedAtStart } = fenceValues;
+
+/** Ends Redis as a power cut does: no hook runs. */
+async function cutPower(node: HookedNode, lostFiles?: string): Promise<void> {
+  await node.redis.kill();
+  if (lostFiles !== undefined) await rm(join(node.redis.directory, lostFiles), { recursive: true });
+  await node.start();
+}
+
+/** The fence after the uptime has jumped by ten minutes. */
+async function fenceMuchLater(node: HookedNode): Promise<unknown> {
+  await node.host.put('state/at-1003', 'echo 1600.00 >../root/proc/uptime');
+  return node.fenceAfter(602);
+}
+
+test('an unfenced primary without its files stays closed, also after a clean restart, until its peer is empty', async (t) => {
+  const [a, b] = await pair(t, aof, off);
+  await b.redis.kill();
+  await cutPower(a, 'appendonlydir');
+  assert.equal(await fenceMuchLater(a), closedAtStart);
+  await a.stop();
+  await a.start();
+  assert.equal(await a.fenceAfter(2), closedAtStart);
+  await cutPower(b, 'appendonlydir');
+  assert.equal(await a.fenceAfter(2), off);
+});
+
+test('an unfenced primary stays closed beside a replica that is ahead of its snapshot', async (t) => {
+  const [a] = await pair(t, rdb, off);
+  await a.redis.call('SAVE');
+  await a.redis.call('SET', 'order', 'paid');
+  await a.redis.call('WAIT', 1, 0);
+  await crash(a);
+  assert.equal(await fenceMuchLater(a), closedAtStart);
+});
+
+test('after a power cut, an unfenced primary waits a limited time, and notes the size of its AOF', async (t) => {
+  const [a, b] = await pair(t, aof, off);
+  await b.redis.kill();
+  await cutPower(a);
+  assert.equal(await a.fenceAfter(2), closedAtStart);
+  assert.equal((await lastStart(a)).aofBytes, Number(await a.redis.info('aof_current_size')));
+  assert.equal(await fenceMuchLater(a), off);
+  // A crash of the process alone loses nothing.
+  await a.stop('killed');
+  await a.start();
+  assert.equal(await a.fenceAfter(2), off);
+});
+
+test('a cache opens empty, although its replica has keys', async (t) => {
+  const [a] = await pair(t, {}, off);
+  await crash(a);
+  assert.equal(await a.fenceAfter(2), off);
 });
 
 test('a primary is left to a controller, and opens if that dies first', async (t) => {

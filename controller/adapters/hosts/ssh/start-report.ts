@@ -16,7 +16,9 @@ export function journalIn(text: string | undefined): Journal | undefined {
 const id = '[0-9a-f]{40}';
 const place = `${id} \\d{1,15}`;
 const state = `${place} (primary|replica) (clean|unclean)`;
-const entryShape = new RegExp(`^(start ${state} ${id}( ${place})?|stop ${state}|promotion ${place} ${id})$`);
+const entryShape = new RegExp(
+  `^(start ${state} ${id}( ${place}| aof \\d{1,15})?|stop ${state}|promotion ${place} ${id})$`,
+);
 
 /** Parses a start, stop or promotion (deploy/node/start/journal.sh). `header` is the position in the loaded RDB. */
 function parseEntry(line: string): Journal[number] | undefined {
@@ -31,6 +33,7 @@ function parseEntry(line: string): Journal[number] | undefined {
     isClean: ending === 'clean',
   } as const;
   if (event === 'stop') return { event, ...common };
+  if (headerId === 'aof') return { event: 'start', ...common, runId, aofBytes: Number(headerOffset) };
   const header = headerId !== undefined && {
     header: { replicationId: headerId, offset: Number(headerOffset) },
   };
