@@ -2,6 +2,7 @@
  * Tracks a primary's last observed replication position, key count and write rate, which are needed once it has failed.
  */
 import type { LastSeen, Status } from '../../crd/status.ts';
+import { markAtNextProbe } from '../lineage/aof-size.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { isEarlier } from '../lineage/estimate.ts';
 import { type History, historyOf } from '../lineage/history.ts';
@@ -89,6 +90,8 @@ export function lastSeenOnReplicas(group: GroupRecords, name: string): LastSeen[
 export const pastOf = (group: GroupFacts): Past => ({
   ledger: ledgerOf(group),
   recordedId: group.status.primaryReplicationId,
+  recordedPrimary: group.status.currentPrimary,
+  nodeWith: (runId) => group.nodes.find(({ data }) => data !== undefined && data.runId === runId)?.name,
   recorded: lastSeenOnRecord(group.status, group.status.currentPrimary ?? ''),
   maxLagBytes: group.spec.failover.maxLagBytes,
   now: group.now,
@@ -120,7 +123,7 @@ export function lastSeenNow(
   const lastSeen: LastSeen = {
     ...toLastSeen(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
-    ...replicaFiles(primary, nodes),
+    ...replicaFiles(primary, nodes, before.lastSeen),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
     refusesAlone:
       hasWriteFence(primary) && (!needsWaker || (canReconnect && wouldWakeFence(node))) && !hasOutsideReplica,
@@ -148,10 +151,19 @@ function wouldWakeFence({ host, memory }: NodeFacts): boolean {
 
 /**
  * Notes each replica's AOF size and offset. An AOF has no PINGs, so its growth gives the exact size of later writes.
+ * An unreachable replica keeps its entry, since one node may lose its power a moment before the other.
  */
-function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {
+function replicaFiles(
+  primary: PrimaryView,
+  nodes: readonly NodeFacts[],
+  before: LastSeen | undefined,
+): Pick<LastSeen, 'replicaFiles'> {
   if (primary.aofBytes === undefined) return {};
-  const files = nodes.flatMap(({ name: node, replica }) => {
+  const files = nodes.flatMap(({ name: node, data, replica }) => {
+    if (data === undefined && before?.replicationId === primary.replicationId) {
+      const file = before.replicaFiles?.find((one) => one.node === node);
+      return (file && markAtNextProbe(file, before, primary)) ?? [];
+    }
     if (replica?.replicationId !== primary.replicationId) return [];
     const { runId, offset, aofBytes, aofBaseBytes } = replica;
     return aofBytes === undefined || aofBaseBytes === undefined

@@ -99,8 +99,6 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   readonly diskFailing: boolean;
   /** The failed write was to the AOF, so no fork is involved and BGSAVE does not help. */
   readonly isAofFailing?: boolean;
-  /** How many rewrites of its AOF this process has begun. Absent without an AOF, and before Redis 7. */
-  readonly aofRewrites?: number;
   /** The last rewrite of its AOF failed. Redis goes on accepting writes. */
   readonly isAofRewriteFailing?: boolean;
   /** The age of the process that writes a snapshot or rewrites the AOF. */

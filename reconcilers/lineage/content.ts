@@ -7,6 +7,8 @@ export type ContentResult =
       readonly isPrimaryUnchanged: boolean;
       /** The first difference is a key that the primary lacks, and that has not expired. */
       readonly lacksKey?: boolean;
+      /** The mean length of the names of some keys that expire, or else of any keys. */
+      readonly nameBytes?: number;
     };
 
 /** A comparison is reported only while both processes run and the replica stays at its position. */

@@ -97,20 +97,22 @@ export interface AofContext {
 }
 
 /**
- * Returns how many bytes a restarted primary's AOF has beyond the writes that the replica received: negative
- * if its tail is lost, undefined if unknown. An AOF grows by as much as the replicas receive. This is no
- * proof, since a file of the expected size may lack data.
+ * Returns how many bytes a restarted primary's AOF has beyond the writes that the replica received: negative if its
+ * tail is lost, undefined if unknown. An AOF grows by as much as the replicas receive. This is no proof, since a file
+ * of the expected size may lack data. `maxLoadedBytes`: what later probes show of the size that it loaded.
  */
 export function appendOnlySurplus(
   { ledger, recorded, now, instantOf = Date.parse }: AofContext,
   primary: History,
   replica: Server,
+  maxLoadedBytes = Number.POSITIVE_INFINITY,
 ): number | undefined {
   const restart = restartFrom(ledger, primary, replica);
   if (restart?.aofBytes === undefined) return undefined;
   const before = entryOf(ledger, restart.replicationId)?.last ?? recorded;
   const isKnown = before?.replicationId === restart.replicationId;
-  return isKnown ? surplus(before, restart.aofBytes, replica, now - instantOf(before.time)) : undefined;
+  const loadedBytes = Math.min(restart.aofBytes, maxLoadedBytes);
+  return isKnown ? surplus(before, loadedBytes, replica, now - instantOf(before.time)) : undefined;
 }
 
 /**

@@ -41,6 +41,10 @@ export interface Server extends History {
   readonly aofBytes?: number;
   /** Size of that file after its last rewrite. */
   readonly aofBaseBytes?: number;
+  /** How many rewrites of its AOF this process has begun. Absent without an AOF, and before Redis 7. */
+  readonly aofRewrites?: number;
+  /** Size of that file before the start, if its host has measured that, and Redis refuses writes. */
+  readonly loadedAofBytes?: number | undefined;
   /** Changes to its data since its last snapshot. */
   readonly unsavedChanges?: number | undefined;
   /** A value that changes with each save; undefined before the first. */

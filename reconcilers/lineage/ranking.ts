@@ -3,6 +3,7 @@
  * if possible, otherwise by an estimate. So a ranking may choose a primary, but never allows a resync.
  */
 import type { LastSeen, NodeStatus } from '../../crd/status.ts';
+import { type AofMark, type AofView, aofBytesWithoutExpiry, mayBeNoLead, offsetByAof } from './aof-size.ts';
 import { compare, extraBytesOf } from './compare.ts';
 import type { ContentResult } from './content.ts';
 import { type AofContext, appendOnlySurplus, missingBytes } from './estimate.ts';
@@ -23,6 +24,9 @@ import { verdictOn } from './verdict.ts';
 /** What is known of the group's earlier data. "Recorded" means stored in status. */
 export interface Past extends AofContext {
   readonly recordedId: string | undefined;
+  readonly recordedPrimary?: string | undefined;
+  /** The name of the node on which this process runs. */
+  readonly nodeWith?: (runId: string | undefined) => string | undefined;
   readonly maxLagBytes: number;
 }
 
@@ -126,7 +130,8 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
     (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksNonTtlKeys(primary, data, content)));
   const isUnrelated = !hasRecordedId(past, data);
   // If the standby has restarted too, either may have lost writes. The one that seems to have lost less wins.
-  const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
+  const nameBytes = content?.state === 'different' ? content.nameBytes : undefined;
+  const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary, nameBytes) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
   if (isUnrelated) return hasExtraKeys;
   // The standby has the recorded ID, so from here on it wins unless something suggests that the primary lost nothing.
@@ -136,14 +141,16 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   // An empty standby wins only if the primary seems to have lost deletions, and no resync may have flushed the standby.
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
   if (hasExtraKeys) return true;
-  const surplus = appendOnlySurplus(past, primary, data) ?? -1;
+  const isSameFile = (primary.aofRewrites ?? 0) === 0;
+  const loadedBytes = isSameFile ? aofBytesWithoutExpiry(primary, nameBytes) : primary.loadedAofBytes;
+  const surplus = appendOnlySurplus(past, primary, data, loadedBytes) ?? -1;
   // The primary wins if its AOF has more than the standby received, or exactly as much while the keys do not differ.
   // safeguard: whole-aof
   if (surplus > 0 || (surplus === 0 && !differsSinceStart)) return false;
   return true;
 }
 
-type DataSet = History & Counted & Pick<LastSeen, 'aofBytes'>;
+type DataSet = History & Counted & AofView & Partial<Pick<Server, 'runId'>>;
 
 const lastProbe = ({ ledger, recordedId = '', recorded }: Past): LastSeen | undefined =>
   entryOf(ledger, recordedId)?.last ?? recorded;
@@ -163,16 +170,41 @@ function isDepleted(past: Past, data: DataSet): boolean {
   return seen !== undefined && bytesBehind(past, data) !== 0 && hasLostMostKeys(seen, data);
 }
 
-/** Estimates by how many bytes `one` is ahead of `other`: negative if it is behind, 0 if unknown. */
-export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
+/** The size of a restarted node's AOF at the recorded primary's last probe. */
+function markOf(past: Past, { replicationId, runId }: DataSet): AofMark | undefined {
+  const [seen, name] = [lastProbe(past), past.nodeWith?.(runId)];
+  if (name === undefined || entryOf(past.ledger, replicationId)?.restart === undefined) return undefined;
+  return name === past.recordedPrimary ? seen : seen?.replicaFiles?.find(({ node }) => node === name);
+}
+
+/** For two nodes that have restarted from their AOFs: by how much more that of `one` has grown since the last probe. */
+function leadByAof(past: Past, one: DataSet, other: DataSet, nameBytes: number | undefined): number {
+  const [oneMark, otherMark] = [markOf(past, one), markOf(past, other)];
+  if (oneMark === undefined || otherMark === undefined) return 0;
+  const [oneEnd, otherEnd] = [offsetByAof(oneMark, one, nameBytes), offsetByAof(otherMark, other, nameBytes)];
+  if (oneEnd === undefined || otherEnd === undefined) return 0;
+  return mayBeNoLead(oneEnd - otherEnd, oneMark, otherMark) ? 0 : oneEnd - otherEnd;
+}
+
+/** By how many bytes `one` lacks less of the recorded primary's last probe than `other` does. */
+function leadByLoss(past: Past, one: DataSet, other: DataSet): number {
   const [oneLacks, otherLacks] = [bytesBehind(past, one), bytesBehind(past, other)];
-  if (oneLacks === undefined || otherLacks === undefined || oneLacks === otherLacks) return 0;
-  const [ahead, behind] = oneLacks < otherLacks ? [one, other] : [other, one];
+  return oneLacks === undefined || otherLacks === undefined ? 0 : otherLacks - oneLacks;
+}
+
+/**
+ * Estimates by how many bytes `one` is ahead of `other`: negative if it is behind, 0 if unknown. `nameBytes`: the mean
+ * length of the names of expired keys.
+ */
+export function leadInBytes(past: Past, one: DataSet, other: DataSet, nameBytes?: number): number {
+  const lead = leadByAof(past, one, other, nameBytes) || leadByLoss(past, one, other);
+  if (lead === 0) return 0;
+  const [ahead, behind] = lead > 0 ? [one, other] : [other, one];
   // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those of a file.
   // If both have lost most keys, the estimates say nothing, so any lead in keys counts.
   const factor = isDepleted(past, behind) ? 1 : 2;
   const doKeysDisagree = isDepleted(past, ahead) && hasMoreKeys(behind, ahead, factor);
-  return doKeysDisagree ? oneLacks - otherLacks : otherLacks - oneLacks;
+  return doKeysDisagree ? -lead : lead;
 }
 
 /**

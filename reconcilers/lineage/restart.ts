@@ -1,5 +1,6 @@
 /** Estimates how much data a Redis lost in a restart, from its AOF size, key count and offset before and after. */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
+import { aofBytesWithoutExpiry } from './aof-size.ts';
 import { withoutPings } from './estimate.ts';
 import { type Counts, nonTtlKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
@@ -30,7 +31,8 @@ export const allBytesOf = ({ offset, aofBytes = 0 }: DataSize): number => Math.m
  */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId } = before;
-  const { aofBytes, keys } = server;
+  const { keys } = server;
+  const aofBytes = aofBytesWithoutExpiry(server);
   // If the AOF has grown since the last probe, Redis accepted more writes before it stopped. Add them to the offset.
   const offset = before.offset + Math.max(0, (aofBytes ?? 0) - (before.aofBytes ?? Number.POSITIVE_INFINITY));
   const file = aofBytes === undefined ? {} : { aofBytes };
@@ -61,11 +63,10 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
 
 /** The bytes by which the AOF shrank in the restart. At equal size the keys decide, as appends may have failed. */
 function lostFromFile(before: BeforeRestart, server: Server): number | undefined {
-  if (before.aofBytes === undefined || server.aofBytes === undefined) return undefined;
+  const aofBytes = aofBytesWithoutExpiry(server);
+  if (before.aofBytes === undefined || aofBytes === undefined) return undefined;
   if (before.isOld === true) return 0;
-  return before.aofBytes === server.aofBytes
-    ? lostByKeys(before, server)
-    : Math.max(0, before.aofBytes - server.aofBytes);
+  return before.aofBytes === aofBytes ? lostByKeys(before, server) : Math.max(0, before.aofBytes - aofBytes);
 }
 
 /** Estimates the lost bytes from the share by which the number of keys without a TTL has changed. */

@@ -2,29 +2,20 @@
 
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
-import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
+import { pastOf } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
-import { worded } from '../facts/wording.ts';
-import { endOfHistory, hasOnlyItsDisk } from '../lineage/history.ts';
-import {
-  hasBranchedOff,
-  hasMoreKeys,
-  holdsLostData,
-  leadInBytes,
-  outranksSource,
-} from '../lineage/ranking.ts';
-import { verdictOn } from '../lineage/verdict.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
+import { hasBranchedOff, hasMoreKeys, holdsLostData, outranksSource } from '../lineage/ranking.ts';
 import { type Advice, Reason } from '../reasons.ts';
+import { waitForStandby } from './awaited-standby.ts';
 
 /**
  * True if the server was a replica of the recorded primary `name` and has been promoted, as its replication IDs show.
@@ -100,11 +91,6 @@ function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView
 
 /** How long (ms) to wait for a comparison of keys. Then an estimate chooses the primary, and the comparison goes on. */
 const comparisonWaitMs = 2_000;
-/**
- * How long (s) to wait for an unreachable standby, by whether the restarted primary has lost writes (`whole`:
- * none).
- */
-const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 
 /** Returns why a restarted primary is not trusted yet, or undefined once it is. All waits begin at its first reply. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
@@ -116,65 +102,24 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const isTargetAway = open?.kind === 'Failover' && nodeOf(group, open.to).data === undefined;
   if ((open !== undefined && !isTargetAway) || isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
-  const waitFor = (awaited: NodeFacts, data: ServerView): Advice | undefined => {
-    const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
-    if (waitedMs >= seconds * 1000) return undefined;
-    const why = `The controller waits up to ${seconds} s for ${awaited.name}, which was in sync and may have newer data.`;
-    return worded({
-      why,
-      more: say`To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`,
-    });
-  };
-  const others = othersThan(group.nodes, node);
-  // A restarted pod starts as a replica of itself. Skip a standby whose Redis is down: that too has only its disk.
-  if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
-    const unreachable = others.find(
-      (other) => other.redis.state !== 'refused' && mayBeAhead(group, other, replica),
-    );
-    return unreachable && waitFor(unreachable, replica);
-  }
+  // A restarted pod starts as a replica of itself.
+  if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica))
+    return waitForStandby(group, { name, data: replica, waitedMs });
   if (primary === undefined) return undefined;
   const { primaryReplicationId: recordedId = primary.replicationId } = status;
   if (recordedId === primary.replicationId) return undefined;
   // Wait for a key-by-key comparison only if the resync guard holds that replica back, or it would resync meanwhile.
-  const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
+  const compared = othersThan(group.nodes, node).find(
+    (other) => other.content?.state === 'running' && isGuarded(other),
+  );
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
   // INFO does not show which offset this primary loaded. Wait for its host's log of Redis starts, which may.
   if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
     return { message: 'Its host is checking which files it has loaded.' };
-  const awaited = others.find((other) => mayBeAhead(group, other, primary));
+  const wait = waitForStandby(group, { name, data: primary, waitedMs });
   // Do not wait if a reachable replica has the lost data (`isStale`): that replica takes over at once.
-  if (awaited === undefined || isStale(group, node)) return undefined;
+  if (wait === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
-  if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
-  return waitFor(awaited, primary);
-}
-
-/** True if the node is unreachable, and may have newer data than the restarted primary. */
-function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
-  const { data, off, recorded, memory } = node;
-  if (data !== undefined || off !== undefined) return false;
-  if (recorded?.inSync === true || group.status.transition?.to === node.name) return true;
-  if (recorded?.inSync === undefined) return false;
-  // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
-  const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
-  return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
-}
-
-/** Says whether the restart lost writes, by comparing the primary's data with its last probe before that restart. */
-function verdictAtRestart(
-  group: GroupFacts,
-  name: string,
-  primary: ServerView,
-): keyof typeof standbyWaitSeconds {
-  const [last] = endedHistories(group, name);
-  const seen = last ?? lastSeenOnRecord(group.status, name);
-  if (seen === undefined) return 'unknown';
-  const { kind } = verdictOn(ledgerOf(group), primary, seen);
-  if (last !== undefined || kind === 'lacksWrites') return kind;
-  if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
-  // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire stream.
-  const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
-  return verdictOn(ledgerOf(group), primary, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
+  return memory.run.hasChanged === true && !refusesAlone(primary) ? undefined : wait;
 }

@@ -51,8 +51,8 @@ reasons:
       left: a node that is only unreachable
       ground: unproved
   PrimaryUnverified:
-    meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync.
-    remedy: Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait.
+    meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits for a replica that is not back yet. If the primary is known to have lost data, and the replica has persistence, that wait has no limit.
+    remedy: Wait, or start the replica. If it will not return, `understudy accept-data-of PRIMARY` gives its data up and ends the wait.
     advice: judgement
     repaired:
       fully: compares the data, and continues with the newer

@@ -3,6 +3,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory } from '../facts/memory.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { withFields } from '../fields.ts';
+import { areSizesOutdated } from '../lineage/aof-size.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
@@ -65,18 +66,19 @@ const minIntervalMs = 1_000;
 const maxIntervalMs = 3_600_000;
 
 /**
- * True if the primary's position alone justifies a status write. It does while no replica is in sync, and once when
- * the size of its AOF becomes known.
+ * True if the primary's position alone justifies a status write. It does while no replica is in sync, when an
+ * empty primary gets keys, and after each rewrite of an AOF. A power cut is judged by these values.
  */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
   if (known === undefined || seen === undefined) return false;
-  if (known.aofBytes === undefined && seen.aofBytes !== undefined) return true;
+  const ageMs = instantOf(wall, seen.time) - instantOf(wall, known.time);
+  if (areSizesOutdated(known, seen, ageMs) || (known.keys === 0 && (seen.keys ?? 0) > 0)) return true;
   if (known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;
-  return instantOf(wall, seen.time) - instantOf(wall, known.time) >= intervalMs(known, synced, wall);
+  return ageMs >= intervalMs(known, synced, wall);
 }
 
 /**

@@ -1,9 +1,10 @@
 /** Reads a node's journal: the log that its host keeps of Redis's starts, stops and promotions. */
+import { withoutEmptyBase } from '../../lineage/aof-size.ts';
 import { type Journal, loadedBy, promotedFrom, startOf } from '../../lineage/journal.ts';
 import { hasTooFewReplicas, isClosedSinceStart } from '../closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import type { HostView, NodeObservation } from '../observation.ts';
+import type { HostView, NodeObservation, ServerView } from '../observation.ts';
 import { observedMs } from '../time/observed-time.ts';
 
 export const journalOf = (host: HostView): Journal | undefined =>
@@ -22,8 +23,17 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
   const isAssigned = host.state === 'answers' && host.assignment?.role === 'primary';
   // `tookOver` is the replication ID that the node had before it was promoted without the controller.
   const tookOver = isAssigned ? promotedFrom(journal) : undefined;
-  if (loaded === undefined && tookOver === undefined) return probe;
-  return { ...probe, redis: { ...redis, loaded, tookOver } };
+  const loadedAofBytes = loadedAofBytesOf(redis, journal);
+  if ((loaded ?? tookOver ?? loadedAofBytes) === undefined) return probe;
+  return { ...probe, redis: { ...redis, loaded, tookOver, loadedAofBytes } };
+}
+
+/** The size of the AOF that a primary started with, while it refuses writes. Expiry makes the file grow even then. */
+function loadedAofBytesOf(view: ServerView, journal: Journal): number | undefined {
+  if (view.role !== 'primary' || !hasTooFewReplicas(view)) return undefined;
+  const start = startOf(journal, view);
+  if (start?.aofBytes === undefined || start.replicationId !== view.replicationId) return undefined;
+  return withoutEmptyBase(start.aofBytes, view);
 }
 
 /** How long after Redis's first reply its host may still be writing the start to the journal. */

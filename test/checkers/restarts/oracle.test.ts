@@ -86,19 +86,19 @@ const table: readonly (readonly [sentence: string, change: Partial<Evidence>, vi
       ['write-lost'],
     ],
     [
-      'a listed snapshot keeps the writes that it has',
+      'a listed snapshot keeps the writes that it has, but the node with more should have won',
       { ...overwritten, ...reported, snapshots: [{ path: 's', data: newest }] },
-      [],
+      ['older-data-won'],
     ],
     [
       'a snapshot does not keep writes that it lacks',
       { ...overwritten, ...reported, snapshots: [{ path: 's', data: undeleted }] },
-      ['write-lost'],
+      ['write-lost', 'older-data-won'],
     ],
     [
       'a snapshot is not a loss report',
       { ...overwritten, snapshots: [{ path: 's', data: newest }] },
-      ['loss-unreported'],
+      ['older-data-won', 'loss-unreported'],
     ],
     [
       'a snapshot that cannot be loaded keeps nothing',

@@ -97,6 +97,15 @@ const rules = {
       : `the primary lacks ${described(missing)} that followed the promotion`;
   },
 
+  'older-data-won': (evidence) => {
+    const { case: one, survived, snapshots, writes } = evidence;
+    const data = served(evidence);
+    if (data === undefined || one.persistence !== 'aof' || isPromotedByHand(one)) return undefined;
+    const kept = onlyIn(snapshots.map((snapshot) => snapshot.data), [data], writes);
+    const passedOver = onlyIn(Object.values(survived), [data], writes).filter((write) => kept.includes(write));
+    return passedOver.length === 0 ? undefined : `${described(passedOver)} survived, but only in a snapshot`;
+  },
+
   'loss-unreported': (evidence) => {
     const data = served(evidence);
     const missing = data === undefined ? [] : missingFrom(data, evidence.writes);

@@ -17,7 +17,14 @@ const primaryLastSeen = { ...position, keys: 10, aofBytes: 4_000, replicaFiles: 
 const status: Status = { primaryLastSeen, internal: { resyncGuard: 'Verified' } };
 
 const loaded = (replicationId: string, aofBytes: number, isOn = true) =>
-  ({ replicationId, offset: 0, keys: 10, aofBytes, guard: { isOn, admitted: [] } }) as const;
+  ({
+    runId: `run-${replicationId}`,
+    replicationId,
+    offset: 0,
+    keys: 10,
+    aofBytes,
+    guard: { isOn, admitted: [] },
+  }) as const;
 const asPrimary = (view: Partial<PrimaryView>): NodeOptions => ({ redis: primaryView(view) });
 const asReplica = (of: string, view: Partial<ReplicaView>): NodeOptions => ({
   redis: replicaOf(of, { ...view, link: 'down' }),
@@ -54,7 +61,26 @@ for (const [how, nodesWith] of Object.entries(roles))
   test(`when both nodes restart ${how} and have as many keys, the one whose AOF has lost less is primary`, () => {
     const chosen = (first: number, second: number) => decided({ nodes: nodesWith(first, second) ?? {} }).next;
     assert.deepEqual([chosen(3_000, 3_500), chosen(3_500, 3_000)], ['ct101', 'ct100']);
+    // Status may be far older than the last writes.
+    assert.deepEqual([chosen(9_000, 9_035), chosen(9_035, 9_000)], ['ct101', 'ct100']);
   });
+
+test('the deletions of expired keys do not make up for the end of an AOF', () => {
+  const chosen = (view: Partial<PrimaryView>, nameBytes: number) => {
+    const content = { state: 'different', isPrimaryUnchanged: true, nameBytes } as const;
+    const ct100 = asPrimary({ ...loaded('id-2', 12_023), expiredKeys: 100, ...view });
+    return decided({ nodes: { ct100, ct101: { ...asReplica('ct100', loaded('id-3', 9_000)), content } } })
+      .next;
+  };
+  // Each deletion of a name of 12 bytes has 32 bytes, and each of 9 bytes has 28.
+  assert.deepEqual([chosen({}, 12), chosen({}, 9)], ['ct101', 'ct100']);
+  assert.equal(chosen({ loadedAofBytes: 8_900 }, 9), 'ct101');
+});
+
+test('the SELECT that only one AOF has is no lead', () => {
+  const nodes = roles['in their roles']?.(9_000, 9_023) ?? {};
+  assert.equal(decided({ nodes }).next, 'ct100');
+});
 
 test('an emptied primary waits for a standby that stopped a moment before it', () => {
   const ct100 = asPrimary({ ...loaded('id-2', 0), keys: 0 });
@@ -62,12 +88,25 @@ test('an emptied primary waits for a standby that stopped a moment before it', (
   assert.equal(decided({ nodes: { ct100, ct101 } }).next, 'PrimaryUnverified');
 });
 
-test('a primary that restarts as a replica of itself waits for a silent standby, unless no Redis runs there', () => {
+test('a primary that restarts as a replica of itself waits for a standby, whose AOF may have more', () => {
   const ct100 = asReplica('ct100', { ...loaded('id-1', 3_900), offset: 4_900 });
   const nextWith = (redis: NodeOptions['redis'] & {}) =>
     decided({ nodes: { ct100, ct101: { redis, recorded: { inSync: true } } } }).next;
   assert.equal(nextWith({ state: 'silent' }), 'PrimaryUnverified');
-  assert.equal(nextWith({ state: 'refused' }), 'ct100');
+  assert.equal(nextWith({ state: 'refused' }), 'PrimaryUnverified');
+});
+
+test('a pod that has stopped cleanly waits for no standby', () => {
+  const cleanStop = { node: 'ct100', replicationId: 'id-1', offset: 5_000 };
+  const nodes = {
+    ct100: asReplica('ct100', loaded('id-2', 4_000)),
+    ct101: { redis: { state: 'silent' }, recorded: { inSync: true } } as const,
+  };
+  assert.equal(decided({ nodes }).next, 'PrimaryUnverified');
+  assert.equal(
+    decided({ nodes, status: { ...status, internal: { ...status.internal, cleanStop } } }).next,
+    'ct100',
+  );
 });
 
 test('an old primary that restarts as a replica of itself gets no snapshot while its keys are compared', () => {
@@ -107,7 +146,7 @@ test('a standby that restarts as an unguarded primary is demoted even if it stop
 
 test('a standby that restarts as an unguarded primary is demoted while its keys expire, but not once clients write', () => {
   const position = { replicationId: 'id-3', offset: 0 };
-  const memory = { run: { runId: 'run', since: 0, keys: 11, unsavedChanges: 4, position } };
+  const memory = { run: { runId: 'run-id-3', since: 0, keys: 11, unsavedChanges: 4, position } };
   assert.deepEqual(kindsFor({ offset: 1, unsavedChanges: 4 }, { memory }), ['setGuard', 'repoint']);
   assert.deepEqual(kindsFor({ offset: 1, unsavedChanges: 5 }, { memory }), []);
 });

@@ -31,6 +31,11 @@ const standby = (content?: ContentResult, change: Partial<ReplicaView> = {}): No
 });
 const rebooted = { replicationId: 'id-3', offset: 1 };
 const away: NodeOptions = { redis: { state: 'loading' } };
+const down: NodeOptions = { redis: { state: 'refused' } };
+const silent: NodeOptions = { redis: { state: 'silent' } };
+const emptied = { keys: 0, aofBytes: 0 };
+const cache = { keys: 0, config: { save: '', appendonly: 'no' } };
+const day = 86_400;
 const running = { state: 'running' } as const;
 const different = { state: 'different', isPrimaryUnchanged: true } as const;
 const written = { state: 'different', isPrimaryUnchanged: false } as const;
@@ -103,16 +108,49 @@ const cases: readonly (readonly [string, NodeOptions, NodeOptions, string])[] = 
     'stays',
   ],
   ['both restarted, and have as many keys', restarted(), standby(different, rebooted), 'stays'],
-  ['it is empty, and the standby is still loading', restarted({ keys: 0 }, 89), away, 'PrimaryUnverified'],
-  ['it is empty, and the standby stays away', restarted({ keys: 0 }, 90), away, 'stays'],
+  ['it is empty, and the standby stays away', restarted(emptied, day), down, 'PrimaryUnverified'],
+  [
+    'its file is too short, and the standby stays away',
+    restarted({ aofBytes: 60 }, day),
+    down,
+    'PrimaryUnverified',
+  ],
+  [
+    'expired keys hide that its file is too short, and the standby stays away',
+    restarted({ aofBytes: 300, expiredKeys: 10 }, day),
+    down,
+    'PrimaryUnverified',
+  ],
+  [
+    'clients had deleted most keys, and the standby stays away',
+    restarted({ keys: 3, aofBytes: 900 }, 30),
+    down,
+    'stays',
+  ],
+  ['it is a cache, and the standby stays away', restarted(cache, 30), down, 'stays'],
+  [
+    'it has no persistence, unlike the standby that stays away',
+    restarted(cache, day),
+    { ...down, memory: { isPersistent: true } },
+    'PrimaryUnverified',
+  ],
   [
     'it is empty, and the standby that is away was not in sync',
     restarted({ keys: 0 }),
     { ...away, recorded: { inSync: false } },
     'stays',
   ],
-  ['it has its keys, and the standby is not back yet', restarted({}, 14), away, 'PrimaryUnverified'],
-  ['it has its keys, and the standby stays away', restarted({}, 15), away, 'stays'],
+  ['it has its keys, and the standby is not started yet', restarted({}, 29), down, 'PrimaryUnverified'],
+  ['it has its keys, and the standby is not started', restarted({}, 30), down, 'stays'],
+  [
+    "it has its keys, and the standby's machine may be booting",
+    restarted({}, 89),
+    silent,
+    'PrimaryUnverified',
+  ],
+  ["it has its keys, and the standby's machine stays away", restarted({}, 90), silent, 'stays'],
+  ['it has its keys, and the standby is loading', restarted({}, 599), away, 'PrimaryUnverified'],
+  ['it has its keys, and the standby never ends loading', restarted({}, 600), away, 'stays'],
   [
     'its history shows that it has all that it was seen with',
     restarted({ previousReplicationId: 'id-1', previousEndOffset: 5_001, offset: 5_000 }),
@@ -137,6 +175,15 @@ test('the wait for a standby ends once clients write, but not by expiring keys w
     changed({ config: { 'min-replicas-to-write': fenceValues.fenced, 'min-replicas-max-lag': '3' } }),
     'PrimaryUnverified',
   );
+});
+
+test('a standby that is switched off is awaited only if the primary has lost data', () => {
+  const next = (ct100: NodeOptions) => {
+    const group = groupOf({ nodes: { ct100, ct101: silent } });
+    const nodes = group.nodes.map((node) => (node.data ? node : { ...node, off: 'PoweredOff' as const }));
+    return decidePrimary({ ...group, nodes }).blocked?.reason ?? 'stays';
+  };
+  assert.deepEqual([next(restarted(emptied, day)), next(restarted())], ['PrimaryUnverified', 'stays']);
 });
 
 test('accept-data-of ends the wait for a standby', () => {

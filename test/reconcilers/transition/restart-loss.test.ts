@@ -338,7 +338,7 @@ test('what a new primary took before it died and the old one led again is told w
   }
   group.restart();
   if (a.process !== 'running') startProcess(a, world.now);
-  await seconds(group, 20);
+  await seconds(group, 35);
   assert.equal(group.status.currentPrimary, 'a');
   startWithPreviousId(b, world.now);
   await seconds(group, 5);

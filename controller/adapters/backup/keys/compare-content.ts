@@ -27,7 +27,13 @@ export async function compareContent(
     if (found !== undefined) {
       // If the primary has run no write since it started, it restarted with other data. A standby may then replace it.
       const isPrimaryUnchanged = !(await primary.hasRunWrites());
-      return { state: 'different', isPrimaryUnchanged, ...(found === 'missingKey' && { lacksKey: true }) };
+      const nameBytes = await meanNameBytes(replica).catch(() => undefined);
+      return {
+        state: 'different',
+        isPrimaryUnchanged,
+        ...(found === 'missingKey' && { lacksKey: true }),
+        ...(nameBytes !== undefined && { nameBytes }),
+      };
     }
     // Check the run IDs again, in case a server restarted during the comparison.
     await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
@@ -36,6 +42,25 @@ export async function compareContent(
     replica.close();
     primary.close();
   }
+}
+
+const sampledKeys = 200;
+
+/** Samples the length of key names. It tells how much the deletions of expired keys have added to an AOF. */
+async function meanNameBytes(server: LiveKeys): Promise<number | undefined> {
+  const all: Buffer[] = [];
+  const expiring: Buffer[] = [];
+  for (const database of server.databases) {
+    const keys: Buffer[] = [];
+    await server.select(database);
+    for await (const batch of server.scan()) if (keys.push(...batch) >= sampledKeys) break;
+    if (keys.length === 0) continue;
+    const times = await server.read('PTTL', keys);
+    all.push(...keys);
+    expiring.push(...keys.filter((_, at) => times[at] !== ':-1'));
+  }
+  const names = expiring.length > 0 ? expiring : all;
+  return names.length === 0 ? undefined : Buffer.concat(names).length / names.length;
 }
 
 const haveSameCounts = (one: ReadonlyMap<number, number>, other: ReadonlyMap<number, number>): boolean =>

@@ -5,7 +5,8 @@ import type {
   RedisView,
   ReplicaView,
 } from '../../../../reconcilers/facts/observation.ts';
-import { type History, historyOf, isRedis6 } from '../../../../reconcilers/lineage/history.ts';
+import { withoutEmptyBase } from '../../../../reconcilers/lineage/aof-size.ts';
+import { type History, historyOf } from '../../../../reconcilers/lineage/history.ts';
 import type { ReplicationPosition } from '../../../ports/redis-node.ts';
 
 const parsedFields = [
@@ -352,9 +353,6 @@ function previousHistory(info: InfoFields): { previousReplicationId?: string; pr
   };
 }
 
-/** Upper limit for the size of an AOF base file that holds only its header. */
-export const emptyBaseBytes = 100;
-
 /**
  * Returns the AOF's size. It includes buffered writes, as the offset does. It excludes an empty base file,
  * which Redis 7 and later count only after a restart: that would hide a lost tail of the same size.
@@ -363,9 +361,8 @@ function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: n
   const size = info.get('aof_enabled') === '1' ? uintOf(info, 'aof_current_size') : undefined;
   if (size === undefined) return {};
   const aofBaseBytes = uintOf(info, 'aof_base_size') ?? 0;
-  const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && !isRedis6(version(info));
-  const aofBytes = size + (uintOf(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
-  return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
+  const bytes = size + (uintOf(info, 'aof_buffer_length') ?? 0);
+  return { aofBytes: withoutEmptyBase(bytes, { aofBaseBytes, ...version(info) }), aofBaseBytes };
 }
 
 /** Sums the keyspace lines, such as `db0:keys=12,expires=0,…`, over all databases. */

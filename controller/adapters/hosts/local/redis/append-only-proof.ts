@@ -6,13 +6,13 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { emptyBaseBytes } from '../../../../../reconcilers/lineage/aof-size.ts';
 import {
   type AofSizes,
   type GroupNode,
   type SinceInSync,
   settingsOf,
 } from '../../../../ports/group-nodes.ts';
-import { emptyBaseBytes } from '../../../redis/probe/info.ts';
 
 type Server = Pick<GroupNode, 'direct'>;
 

@@ -1,0 +1,109 @@
+/**
+ * Decides how long a restarted primary waits for a standby that is not back yet
+ * (docs/design/lineage.md#a-standby-that-is-not-back-yet).
+ */
+import { say } from '../facts/advice.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
+import type { ServerView } from '../facts/observation.ts';
+import { acceptDataOf } from '../facts/operator-command.ts';
+import { isPersistent } from '../facts/replication/server-abilities.ts';
+import { worded } from '../facts/wording.ts';
+import { aofBytesWithoutExpiry } from '../lineage/aof-size.ts';
+import { endOfHistory } from '../lineage/history.ts';
+import { leadInBytes } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
+import { type Advice, Reason } from '../reasons.ts';
+
+interface RestartedPrimary {
+  readonly name: string;
+  readonly data: ServerView;
+  /** The time since its first reply. */
+  readonly waitedMs: number;
+}
+
+/** How long (s) a primary without a known loss waits, by what the standby's Redis does. */
+const waitSeconds = { refused: 30, unreachable: 90, loading: 600 } as const;
+
+/** Returns the wait for a standby that may have newer data, or undefined if there is none or it is over. */
+export function waitForStandby(group: GroupFacts, primary: RestartedPrimary): Advice | undefined {
+  const { name, data, waitedMs } = primary;
+  const awaited = group.nodes.filter((node) => node.name !== name && mayBeAhead(group, node, data));
+  const verdict = awaited.length === 0 ? 'whole' : verdictAtRestart(group, primary);
+  if (verdict === 'whole') return undefined;
+  const command = acceptDataOf(group, name);
+  const keeper = awaited.find((node) => verdict === 'lacksWrites' && savesItsData(group, node, primary));
+  if (keeper !== undefined)
+    return worded({
+      why: `${name} is back with less data than it had, so the controller waits for ${keeper.name}, which may still have it.`,
+      step: say`If ${keeper.name} will not return, give that data up and continue with ${name}: ${command}`,
+    });
+  // A node that is off is not on its way back.
+  const node = awaited.find((one) => one.off === undefined && waitedMs < secondsFor(group, one) * 1000);
+  if (node === undefined) return undefined;
+  return worded({
+    why: `The controller waits up to ${secondsFor(group, node)} s for ${node.name}, which may have newer data.`,
+    more: say`To give that up and continue with ${name} now, run: ${command}`,
+  });
+}
+
+/** A Redis that loads its data may miss a probe. It still counts as loading for this long (ms) after its last reply. */
+const loadingGapMs = 5_000;
+
+function secondsFor({ now }: GroupFacts, { redis, memory }: NodeFacts): number {
+  const { reportedBusyAt = Number.NEGATIVE_INFINITY, redisUnreachableAt } = memory;
+  if (redis.state === 'loading' || now - reportedBusyAt < loadingGapMs) return waitSeconds.loading;
+  // A machine that boots refuses connections just before its Redis starts.
+  const hasStayedUp = redis.state === 'refused' && redisUnreachableAt === undefined;
+  return hasStayedUp ? waitSeconds.refused : waitSeconds.unreachable;
+}
+
+/** True if the node does not answer, and may have newer data than the restarted primary. */
+function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
+  const { data, recorded, memory } = node;
+  if (data !== undefined) return false;
+  if (recorded?.inSync === true || group.status.transition?.to === node.name) return true;
+  if (recorded?.inSync === undefined) return false;
+  // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
+  const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
+  return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
+}
+
+/** Whether an absent standby has persistence. Unless status shows that the nodes differ, it is like its primary. */
+function savesItsData({ status }: GroupFacts, standby: NodeFacts, primary: RestartedPrimary): boolean {
+  const isListed = (node: string): boolean =>
+    status.findings?.some(({ reason, subject }) => reason === Reason.NoPersistence && subject === node) ===
+    true;
+  return (
+    standby.memory.isPersistent ??
+    (!isListed(standby.name) && (isPersistent(primary.data) || isListed(primary.name)))
+  );
+}
+
+/** Says whether the restart lost writes, by comparing the primary's data with its last probe before that restart. */
+function verdictAtRestart(
+  group: GroupFacts,
+  { name, data }: RestartedPrimary,
+): 'lacksWrites' | 'unknown' | 'whole' {
+  const [last] = endedHistories(group, name);
+  const seen = last ?? lastSeenOnRecord(group.status, name);
+  if (seen === undefined) return 'unknown';
+  if (data.aofBytes === 0 && data.keys === 0 && seen.keys !== 0) return 'lacksWrites';
+  const { kind, by } = verdictOn(ledgerOf(group), data, seen);
+  if (kind === 'lacksWrites') {
+    // Clients may have deleted most keys since that probe, as in a queue. The AOF has then grown.
+    const hasGrown = (aofBytesWithoutExpiry(data) ?? 0) > (seen.aofBytes ?? Number.POSITIVE_INFINITY);
+    return by !== 'history' && hasGrown ? 'unknown' : kind;
+  }
+  if (hasSavedAll(group, name)) return 'whole';
+  if (last !== undefined || kind === 'unknown') return kind;
+  // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire stream.
+  const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
+  return verdictOn(ledgerOf(group), data, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
+}
+
+/** True if the node was seen to stop cleanly, and no standby may have been promoted since. */
+function hasSavedAll({ status }: GroupFacts, name: string): boolean {
+  const stop = status.internal?.cleanStop;
+  return stop?.node === name && stop.offset !== undefined && status.transition === undefined;
+}
