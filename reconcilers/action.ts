@@ -260,9 +260,17 @@ export type Effect =
   /** Disconnects clients after a password rotation, so that they authenticate again. `rotation`: its start time. */
   | { readonly kind: 'disconnectClients'; readonly node: string; readonly rotation: string }
   /**
-   * accept: the group's password and the previous one both work. retire: only the group's. No action holds a password.
+   * accept: the group's password and the previous one both work. retire: only the group's. first: a Redis without a
+   * password gets the group's. No action holds a password.
    */
-  | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
+  | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' | 'first' }
+  /** Makes the node accept the passwords that `from` accepts, among them the previous one. */
+  | {
+      readonly kind: 'rotatePassword';
+      readonly node: string;
+      readonly stage: 'share';
+      readonly from: string;
+    };
 
 export type Action = Recording | Effect;
 

@@ -81,7 +81,7 @@ export interface RedisNodePort {
   setGuard(on: boolean): Promise<Outcome>;
   /** Sets masterauth and masteruser to the group's login; the secret stays in the adapter. */
   setReplicationLogin(): Promise<Outcome>;
-  /** Makes the node accept the group's password beside the previous one (ACL SETUSER), and logs in with it. */
+  /** Makes the node accept the group's password, beside the previous one if it has one, and logs in with it. */
   acceptPassword(): Promise<Outcome>;
   /** Makes the group's password the only one that the node accepts (requirepass, or the ACL user's passwords). */
   retirePassword(): Promise<Outcome>;
@@ -89,6 +89,8 @@ export interface RedisNodePort {
    * Adds or removes a password by its SHA-256; never removes the group's. `detail.aclFile`: where it was saved, or ''.
    */
   setPasswordHash?(hash: string, isAccepted: boolean): Promise<Outcome>;
+  /** The SHA-256 of each password of the group's user. */
+  passwordHashes?(): Promise<Reply<readonly string[]>>;
   setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome>;
   /**
    * SCRIPT KILL, without a claim: a busy server accepts no other command. Refused when the script has written

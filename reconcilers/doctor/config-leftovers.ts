@@ -38,7 +38,7 @@ function findingOf(node: string, { kind, name, at, overrides }: Leftover): Findi
       return {
         reason: Reason.PasswordOverridden,
         severity: 'info',
-        message: `CONFIG REWRITE has added 'user default' in ${here} on ${node}, so Redis would ignore a new requirepass. Delete that line when you set one.`,
+        message: `CONFIG REWRITE has added 'user default' in ${here} on ${node}, so Redis would ignore a new requirepass. Set passwords with rotate-password, or delete that line when you set one.`,
       };
     case 'overriding':
       return {
@@ -88,7 +88,7 @@ export function rewriteNotes(nodes: readonly string[]): Finding[] {
   if (nodes.length === 0) return [];
   const message = [
     `The controller saves roles on ${nodes.join(', ')} with CONFIG REWRITE, because there is no start hook, which needs host access and a unit that runs Redis directly.`,
-    "A rewrite adds a 'user default' line to redis.conf, which overrides any later requirepass: delete it when you set one.",
+    "A rewrite adds a 'user default' line to redis.conf, which overrides any later requirepass: set passwords with rotate-password.",
     'It copies values from included files below the include, where they win: delete the copy when you edit one.',
     "It resets the file's mode, from 600 to 644 under the usual umask, with the passwords inside: run Redis with umask 007.",
     'It replaces a symlink with a regular file: start Redis with the real path.',

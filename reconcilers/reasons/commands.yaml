@@ -62,8 +62,8 @@ reasons:
     repaired: { ground: command }
   FormerInUse:
     literal: true
-    meaning: Clients still use the previous password.
-    remedy: Update the listed clients, or add `--yes` to `rotate-password --finish`.
+    meaning: Clients still use the previous password, or are connected without one.
+    remedy: Update the listed clients, or add `--yes` to `rotate-password`.
     repaired: { ground: command }
   NotConfirmed:
     literal: true

@@ -1,11 +1,13 @@
 title: Setup and maintenance
 reasons:
   PasswordOverridden:
-    meaning: A `user default` line, as CONFIG REWRITE adds it, overrides `requirepass`. With `nopass`, Redis is open. Only `doctor`, `adopt` and `setup` check this.
-    remedy: Delete the line that the message names, and restart Redis.
+    title: Redis ignores its password
+    meaning: A `user default` line, as CONFIG REWRITE adds it, overrides `requirepass`. With `nopass`, Redis is open. Only `doctor`, `adopt` and `setup` find it in a file before Redis has restarted.
+    remedy: Name the password in `spec.redis.auth.passwordFrom`. Or delete the line that the message names, and restart Redis.
     repaired:
+      partly: sets the password of `spec.redis.auth` on a node that has none
+      left: any other password
       ground: choice
-      detail: clients may lack the password
   IncludeOverridden:
     meaning: CONFIG REWRITE has copied a setting below the `include` that sets it, so the included file no longer decides. Only `doctor` and `adopt` check this.
     remedy: Delete the copy that the message names.
@@ -60,6 +62,15 @@ reasons:
     remedy: Fix what the message names; for SSH, also check `AllowUsers` and the account's expiry. The finding clears within a minute, or within four if the key was refused.
     advice: judgement
     repaired: { ground: reach }
+  PasswordNotSet:
+    title: A node lacks a password
+    meaning: A node asks for no password although the group has one, or lacks the previous password during a rotation. The controller cannot correct that now.
+    remedy: Remove the obstacle that the message names, such as a pause.
+    advice: judgement
+    repaired:
+      partly: sets the password as soon as it can
+      left: the obstacle
+      ground: reach
   LoginWrong:
     meaning: A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.
     remedy: Make the node agree with `spec.redis.auth`, and allow the controller `CONFIG SET`.

@@ -16,6 +16,7 @@ import {
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
 import { membershipFindings, unreachableDns } from '../findings/membership.ts';
+import { missingPasswords } from '../findings/missing-passwords.ts';
 import { outdatedScripts, unguardedUnits } from '../findings/node-setup.ts';
 import { overlappedPrograms } from '../findings/overlapped-programs.ts';
 import { persistenceFindings } from '../findings/persistence.ts';
@@ -87,6 +88,7 @@ const checks: readonly Check[] = [
   { find: ({ group, primary }) => redisFindings(group, primary) },
   { find: unreadyStandbys },
   { find: ({ group }) => loginFindings(group) },
+  { find: ({ group }) => missingPasswords(group) },
   { find: ({ group }) => persistenceFindings(group) },
   { find: ({ group }) => setbackFindings(group) },
   { find: ({ group, primary }) => splitBrain(group, primary) },

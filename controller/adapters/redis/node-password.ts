@@ -72,12 +72,15 @@ export class NodePassword {
   /**
    * Reads the reply to `probeCommand`. undefined: the passwords are hidden or managed elsewhere, and are not rotated.
    */
-  standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
+  standing(
+    answers: readonly Answer[],
+    loggedInWithFormer: boolean,
+    aclList: readonly string[],
+  ): PasswordStanding | undefined {
     if (loggedInWithFormer) return 'former';
     const answer = this.probeCommand === undefined ? undefined : answers.at(-1);
-    if (answer === undefined || 'error' in answer) return undefined;
     if (this.mayHaveOthers) {
-      const hashes = hashesIn(answer);
+      const hashes = this.hashesIn(answer, aclList);
       if (hashes.length === 0) return undefined;
       if (hashes.every((hash) => hash === hashOf(this.#current))) return 'only';
       // Record the replaced hashes only once: a password that a later request adds is not a previous one.
@@ -104,7 +107,7 @@ export class NodePassword {
    */
   directive(aclList: readonly string[], getUserReply: Answer | undefined): string | undefined {
     const user = this.#username ?? 'default';
-    const hashes = getUserReply === undefined ? [hashOf(this.#current)] : hashesIn(getUserReply);
+    const hashes = getUserReply === undefined ? [hashOf(this.#current)] : this.hashesIn(getUserReply, []);
     const rules = selfContainedRules(aclList, user) ?? hashes.map((hash) => `#${hash}`);
     const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
     const keepsAll = this.#isRotationRecorded || this.#isNew;
@@ -112,9 +115,13 @@ export class NodePassword {
     return kept.some((rule) => rule.startsWith('#')) ? `user ${user} ${kept.join(' ')}` : undefined;
   }
 
-  /** Adds the current password to the others. Only its hash is sent, so the password is in no command. */
-  acceptCommands(): Command[] {
-    return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
+  /**
+   * Adds the current password to the others, by its hash, which also ends `nopass`. A first password goes into
+   * `requirepass` as well, where probes and scripts read it. That alone would do nothing if it had the value already.
+   */
+  acceptCommands(isFirst = false): Command[] {
+    const add: Command = ['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`];
+    return isFirst ? [add, ['config', 'SET', 'requirepass', this.#current.reveal()]] : [add];
   }
 
   /** Adds or removes a password hash. Redis refuses to remove a hash that it lacks, so a removal adds it first. */
@@ -130,9 +137,9 @@ export class NodePassword {
     return ['auth', ...user, this.#current.reveal()];
   }
 
-  /** Returns the commands that remove all passwords but the current one. `getUserReply` is the reply to ACL GETUSER. */
-  retireCommands(getUserReply: Answer | undefined): Command[] {
-    const others = hashesIn(getUserReply).filter((hash) => hash !== hashOf(this.#current));
+  /** Returns the commands that remove all passwords but the current one. */
+  retireCommands(hashes: readonly string[]): Command[] {
+    const others = hashes.filter((hash) => hash !== hashOf(this.#current));
     const remove: Command[] =
       others.length === 0
         ? []
@@ -142,14 +149,20 @@ export class NodePassword {
       ? [...remove, ['config', 'SET', 'requirepass', this.#current.reveal()]]
       : remove;
   }
-}
 
-/** Extracts the SHA-256 password hashes from an ACL GETUSER reply, a flat list of names and values. */
-function hashesIn(answer: Answer | undefined): string[] {
-  const flat = answer !== undefined && 'value' in answer && Array.isArray(answer.value) ? answer.value : [];
-  const at = flat.indexOf('passwords');
-  const passwords: unknown = at < 0 ? [] : flat[at + 1];
-  return Array.isArray(passwords) ? passwords.map(String) : [];
+  /**
+   * Extracts the user's SHA-256 password hashes from the reply to ACL GETUSER, a flat list of names and values. If
+   * that is denied, they come from ACL LIST. Otherwise a user that may add a password could never revoke one.
+   */
+  hashesIn(getUserReply: Answer | undefined, aclList: readonly string[]): string[] {
+    const flat =
+      getUserReply && 'value' in getUserReply && Array.isArray(getUserReply.value) ? getUserReply.value : [];
+    const at = flat.indexOf('passwords');
+    const passwords: unknown = at < 0 ? undefined : flat[at + 1];
+    if (Array.isArray(passwords)) return passwords.map(String);
+    const rules = selfContainedRules(aclList, this.#username ?? 'default') ?? [];
+    return rules.filter((rule) => rule.startsWith('#')).map((rule) => rule.slice(1));
+  }
 }
 
 function hashOf(secret: Secret): string {

@@ -13,6 +13,7 @@ import { UserAccess } from './clients/user-access.ts';
 import { ControllerList } from './controller-list.ts';
 import { checkedReplyOf, EpochClaim, failureOf, replyOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
+import { listUsers } from './guard/guard-state.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { livenessInKey } from './key-liveness.ts';
 import { runWithPadding, widenTcpWindow } from './late-commands.ts';
@@ -330,21 +331,29 @@ export class RedisNode implements Required<RedisNodePort> {
 
   async acceptPassword(): Promise<Outcome> {
     if (this.password === undefined) return noPassword;
-    const outcome = await this.#changePassword(this.password.acceptCommands());
-    if (outcome.kind !== 'done') return outcome;
     const opened = await this.#claim.connected(this.#deadline());
-    if (opened.kind !== 'ready' || !opened.connection.isFormer) return outcome;
+    if (opened.kind !== 'ready') return opened;
+    const outcome = await this.#changePassword(
+      this.password.acceptCommands(opened.connection.neededNoPassword),
+    );
+    if (outcome.kind !== 'done' || !opened.connection.isFormer) return outcome;
     const login = await this.#change(this.password.loginCommand());
-    if (login.kind === 'done') opened.connection.isFormer = false;
+    if (login.kind === 'done') Object.assign(opened.connection, { isFormer: false, neededNoPassword: false });
     return login;
   }
 
   async retirePassword(): Promise<Outcome> {
     if (this.password === undefined) return noPassword;
-    const opened = await this.#pipeline();
-    const reply = opened.kind === 'done' ? await opened.value([this.password.getUserCommand]) : opened;
+    const hashes = await this.passwordHashes();
+    return hashes.kind === 'done' ? this.#changePassword(this.password.retireCommands(hashes.value)) : hashes;
+  }
+
+  async passwordHashes(): Promise<Reply<readonly string[]>> {
+    if (this.password === undefined) return noPassword;
+    const reply = await this.query([this.password.getUserCommand, listUsers]);
     if (reply.kind !== 'done') return reply;
-    return this.#changePassword(this.password.retireCommands(reply.value[0]));
+    const [user, users] = reply.value;
+    return { kind: 'done', value: this.password.hashesIn(user, list(users)) };
   }
 
   async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {

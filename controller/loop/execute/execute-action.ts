@@ -2,7 +2,7 @@ import { type Effect, type Outcome, refused } from '../../../reconcilers/action.
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
 import { handOver } from './hand-over.ts';
-import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
+import { disconnectClients, rotatePassword, setPasswordHash, sharePasswords } from './passwords.ts';
 import { preserve } from './preserve.ts';
 import { readdress } from './readdress.ts';
 import { reconnectReplica, resumeWrites, resyncReplica, rewriteAof, saveSnapshot } from './repairs.ts';
@@ -80,7 +80,9 @@ export async function executeAction(
     case 'setGuard':
       return setGuard(reach.clock, node, action, epoch);
     case 'rotatePassword':
-      return rotatePassword(node, action.stage, epoch);
+      return action.stage === 'share'
+        ? withPeer(action.from, (from) => sharePasswords(node, from, epoch))
+        : rotatePassword(node, action.stage, epoch);
     case 'setPasswordHash':
       return setPasswordHash(node, action, epoch);
     case 'loadBackup':

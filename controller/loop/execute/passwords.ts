@@ -5,11 +5,29 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import { inOrder } from './outcomes.ts';
 import { persist } from './persist.ts';
 
-export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoch: number): Promise<Outcome> {
+export function rotatePassword(
+  node: GroupNode,
+  stage: 'accept' | 'retire' | 'first',
+  epoch: number,
+): Promise<Outcome> {
   const { redis } = node;
   return inOrder([
     () => redis.claim(epoch),
-    () => (stage === 'accept' ? redis.acceptPassword() : redis.retirePassword()),
+    () => (stage === 'retire' ? redis.retirePassword() : redis.acceptPassword()),
+    () => persist(node, epoch),
+  ]);
+}
+
+const noPasswords = refused(RedisReason.CommandRefused, 'it has no passwords.');
+
+/** Copies passwords by their hashes, because the controller may have forgotten the previous one. */
+export async function sharePasswords(node: GroupNode, from: GroupNode, epoch: number): Promise<Outcome> {
+  const { redis } = node;
+  const hashes = (await from.redis.passwordHashes?.()) ?? noPasswords;
+  if (hashes.kind !== 'done') return hashes;
+  return inOrder([
+    () => redis.claim(epoch),
+    ...hashes.value.map((hash) => async () => redis.setPasswordHash?.(hash, true) ?? noPasswords),
     () => persist(node, epoch),
   ]);
 }
@@ -23,9 +41,7 @@ export async function setPasswordHash(
   const { redis } = node;
   const changed = await inOrder([
     () => redis.claim(epoch),
-    async () =>
-      redis.setPasswordHash?.(hash, isAccepted) ??
-      refused(RedisReason.CommandRefused, 'it has no passwords.'),
+    async () => redis.setPasswordHash?.(hash, isAccepted) ?? noPasswords,
   ]);
   if (changed.kind !== 'done') return changed;
   const saved = await persist(node, epoch);

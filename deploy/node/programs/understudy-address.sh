@@ -114,6 +114,8 @@ know_login() {
   command -v "$client" >/dev/null || client=valkey-cli
   { IFS= read -r user; IFS= read -r REDISCLI_AUTH; } 2>/dev/null <"$run/login" || :
   export REDISCLI_AUTH
+  # See ask_by_cli in redis-client.sh.
+  [ -z "${REDISCLI_AUTH-}" ] || : "${user:=default}"
 }
 ask_role() {
   set -- -h "$host" -p "$port" ${user:+--user "$user"} --no-auth-warning role

@@ -31,6 +31,8 @@ export type Categories = Readonly<Record<string, readonly string[]>>;
 export interface ClientView {
   /** The server's ACL users, except the `understudy-replica-*` users. undefined if the server does not list them. */
   readonly users?: AclUsers;
+  /** It has a `requirepass`, although the group has no password. */
+  readonly hasRequirepass?: boolean;
   /**
    * The users of its connected clients. Read only before a planned move, and only if another node would lock some out.
    */

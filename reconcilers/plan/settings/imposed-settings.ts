@@ -150,7 +150,7 @@ export const imposedSettings: readonly ImposedSetting[] = [
   },
   {
     name: 'requirepass',
-    when: "the group's password, also for its ACL user, when you rotate it",
+    when: "the group's password, also for its ACL user, when you set or rotate it",
     why: 'Every node must accept the same one',
     kept: 'nowhere',
     undo: 'The new password stays',

@@ -3,14 +3,17 @@
  * the new password before the secret changes, so that no crash locks the controller out. The second
  * (`status.passwordRotation`) follows the change of the secret: replicas switch passwords, and the old one is revoked.
  */
+
 import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { groupUser } from '../../facts/redis-command.ts';
 import { observedMs } from '../../facts/time/observed-time.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { hasExpired } from '../../requests/accept.ts';
 import { blocker, mayStart, works } from '../../requests/exclusions.ts';
+import { firstPasswordActions, needsFirstPassword } from './first-password.ts';
 
 const stepTimeoutMs = 20_000;
 
@@ -87,9 +90,9 @@ type Nodes = readonly NodeFacts[];
 // `data.password` says which passwords a Redis accepts: only the old one (`former`), the old and the new one
 // (`both`), the new one and others that the controller never had (`accepted`), or only the new one (`only`).
 const nodesOnOldPassword = (nodes: Nodes): NodeFacts[] =>
-  nodes.filter(({ data }) => data?.password === 'former');
+  nodes.filter((node) => node.data?.password === 'former' && !needsFirstPassword(node));
 
-const hasExtraPassword = ({ data }: NodeFacts): boolean =>
+export const hasExtraPassword = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
 /** True if every node accepts the new password, and has it in `masterauth`. */
@@ -144,21 +147,54 @@ function isRevokeDue(group: GroupFacts): boolean {
   );
 }
 
+/** Returns the node whose passwords the others need during a rotation: the primary, unless it has only the new one. */
+export function previousPasswordSource({ nodes, status }: GroupFacts): NodeFacts | undefined {
+  const holders = nodes.filter(hasExtraPassword);
+  return holders.find(({ name }) => name === status.currentPrimary) ?? holders[0];
+}
+
+/** Returns the nodes that have joined or restarted without the previous password, while clients may still use it. */
+export function nodesWithoutPrevious(group: GroupFacts): NodeFacts[] {
+  const { nodes, spec, status } = group;
+  if (status.passwordRotation === undefined || isRevokeDue(group) || isOldPasswordGone(nodes)) return [];
+  const digestsOn = (node: NodeFacts | undefined) => node?.data?.users?.[groupUser(spec)]?.passwords;
+  const wanted = digestsOn(previousPasswordSource(group));
+  return nodes.filter((node) => {
+    if (!hasExtraPassword(node)) return node.data?.password === 'only';
+    // Its other password may be an even earlier one.
+    const own = digestsOn(node);
+    return Array.isArray(wanted) && Array.isArray(own) && wanted.some((digest) => !own.includes(digest));
+  });
+}
+
+function shares(group: GroupFacts): Effect[] {
+  const from = previousPasswordSource(group)?.name;
+  if (from === undefined) return [];
+  return nodesWithoutPrevious(group).map(({ name }) => ({
+    kind: 'rotatePassword',
+    node: name,
+    stage: 'share',
+    from,
+  }));
+}
+
 /** Plans the next stage of a rotation, in an order in which replication never uses a password that its peer refuses. */
 export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;
   const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
     ({ kind: 'rotatePassword', node: node.name, stage }) as const;
+  if (nodes.some(needsFirstPassword)) return firstPasswordActions(group);
   const outdatedNodes = nodesOnOldPassword(nodes);
   // First every reachable node accepts both passwords. Then redis-config.ts updates `masterauth`.
   if (outdatedNodes.length > 0) return outdatedNodes.map(rotate('accept'));
   if (isOldPasswordGone(nodes)) return disconnects(group);
+  if (!isRevokeDue(group)) return shares(group);
   // Revoke the old password once every `masterauth` is new, and `keepFormerSeconds` has passed since (`formerUntil`).
-  if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
+  if (status.passwordRotation === undefined || !isAdopted(nodes)) return [];
   return mayStart(group, 'revokePassword') ? nodes.filter(hasExtraPassword).map(rotate('retire')) : [];
 }
 
 /** Whether the replicas' `masterauth` may change to the new password: no reachable node still refuses it. */
 export function mayUpdateLogin(nodes: Nodes, { primary }: NodeFacts): boolean {
-  return primary !== undefined && nodesOnOldPassword(nodes).length === 0;
+  return primary !== undefined && nodes.every(({ data }) => data?.password !== 'former');
 }

@@ -89,6 +89,9 @@ export function actionText(action: Action): string {
     case 'disconnectClients':
       return `Disconnect the clients of ${action.node}, so that they authenticate again.`;
     case 'rotatePassword':
+      if (action.stage === 'first') return `Make ${action.node} require the password.`;
+      if (action.stage === 'share')
+        return `Make ${action.node} accept the old password too, as ${action.from} does.`;
       return action.stage === 'accept'
         ? `Make ${action.node} accept the new password as well as the old one.`
         : `Make ${action.node} accept only the new password.`;

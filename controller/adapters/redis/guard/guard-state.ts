@@ -206,7 +206,10 @@ export class GuardState {
     const former = formerPasswords
       .map((one) => one.reveal())
       .filter((one) => this.#passwords.includes(hashRule(one)));
-    const plainPasswords = [password?.reveal() ?? placeholderPassword, ...former];
+    // Until the server has the group's first password, its replicas log in with the placeholder.
+    const isOpen = this.#options.username === undefined && this.#passwords.includes('nopass');
+    const placeholder = password === undefined || isOpen ? [placeholderPassword] : [];
+    const plainPasswords = [password?.reveal() ?? [], placeholder, former].flat();
     // In a rotation, the controller's user may have a previous password that we know only by its hash. The
     // hash of the mark plus that password cannot be computed, so keep the peer's existing hashes: it may
     // still log in with one of them.

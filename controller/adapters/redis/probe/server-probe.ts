@@ -44,6 +44,9 @@ const alwaysReadSettings = [
   'aclfile',
 ];
 
+/** Read only in a group without a password, to notice one that was set by hand. Its value is never reported. */
+const requirepass = 'requirepass';
+
 /** Asked once per connection. A lower count reveals commands that `rename-command` has disabled. */
 const countQuestion: Command = ['command', 'COUNT'];
 
@@ -105,7 +108,8 @@ export class ServerProbe {
 
   constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
     this.#guard = guard;
-    const settings = [...new Set([...alwaysReadSettings, ...managedSettings])];
+    const unexpected = password === undefined ? [requirepass] : [];
+    const settings = [...new Set([...alwaysReadSettings, ...unexpected, ...managedSettings])];
     this.#managed = new Set(managedSettings);
     this.#password = password;
     const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel, unlistedChannel];
@@ -179,7 +183,7 @@ export class ServerProbe {
     answers: readonly Answer[],
     { isFormer = false, certificate, changes = this.#changes }: ProbeOptions,
   ): RedisView {
-    const password = this.#password?.standing(answers, isFormer);
+    const password = this.#password?.standing(answers, isFormer, this.#users.lines);
     // The last answer is about the password. A refusal there does not mean that the node is unhealthy.
     const required = this.#password?.probeCommand === undefined ? answers : answers.slice(0, -1);
     const fault = required.find((answer) => 'error' in answer);
@@ -206,6 +210,7 @@ export class ServerProbe {
       ...modulesIn(textOf(info)),
       ...clockIn(fields, this.#askedAt, steadyTime()),
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
+      ...(shown.get(requirepass) ? { hasRequirepass: true } : {}),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
       ...(password === undefined ? {} : { password }),
       ...(this.#guard && { guard: this.#guard.view(info, shown) }),
@@ -236,7 +241,7 @@ export class ServerProbe {
     const shown = new Map<string, string>();
     for (let at = 0; at + 1 < pairs.length; at += 2) shown.set(pairs[at] ?? '', pairs[at + 1] ?? '');
     const reported = [...shown].filter(
-      ([name]) => this.#managed.has(name) || !alwaysReadSettings.includes(name),
+      ([name]) => this.#managed.has(name) || (name !== requirepass && !alwaysReadSettings.includes(name)),
     );
     this.#lastSettings = { pairs, shown, config: Object.fromEntries(reported) };
     return this.#lastSettings;

@@ -25,6 +25,11 @@ export class UserList {
     return this.#users;
   }
 
+  /** The reply that `known` was read from. */
+  get lines(): readonly string[] {
+    return this.#users === undefined ? [] : this.#lines;
+  }
+
   /** True if this probe should send ACL LIST. Call it exactly once per probe, since it counts them. */
   isDue(): boolean {
     this.#probesLeft -= 1;

@@ -4,7 +4,7 @@ import type { RedisData } from '../../../../reconcilers/facts/observation.ts';
 import { excerpt } from '../../../../reconcilers/facts/outside-text.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { chainOf } from '../../tls/certificate-chain.ts';
-import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
+import { type Answer, type Answers, type Command, errorOf, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
 import type { IdentitySettings, Standing } from '../membership/membership.ts';
 import type { Credentials } from '../membership/named-server.ts';
@@ -52,6 +52,7 @@ type Settled = 'connected' | 'failed' | 'plain' | 'late';
 export interface Wire {
   readonly identity: ClientIdentity;
   isFormer: boolean;
+  neededNoPassword?: boolean;
   run(commands: readonly Command[], timeoutMs: number): Promise<Answers>;
 }
 
@@ -62,8 +63,10 @@ export class Connection implements Wire {
   readonly #redis: Redis;
   readonly #options: DialOptions;
   identity: ClientIdentity = { id: 0, address: '' };
-  /** The connection logged in with the previous password. */
+  /** The connection logged in with the previous password, or without one although the group has one. */
   isFormer = false;
+  /** The latter is the case. */
+  neededNoPassword = false;
   /** Whether the server belongs to this group, as checked at the login. */
   standing: Standing | undefined;
   /** The server has another address than the one that was dialled. */
@@ -243,6 +246,10 @@ export class Connection implements Wire {
       this.#options.roundTrip.noteHandshake(performance.now() - sentAt);
       const fault = reply.answers.find((answer) => 'error' in answer);
       if (fault === undefined) return this.#finishLogin(reply.answers);
+      if (this.#isMemberWithoutPassword(reply.answers)) {
+        this.isFormer = this.neededNoPassword = true;
+        return this.#finishLogin(reply.answers);
+      }
       const [former, ...earlier] = options.formerPasswords ?? [];
       const refused = viewOfErrorReply(fault.error).state === 'unauthorised';
       if (refused && former !== undefined) {
@@ -261,10 +268,20 @@ export class Connection implements Wire {
     return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
   }
 
+  /**
+   * True if only AUTH failed, because the server has no password. It is about to get the group's, so it must prove
+   * that it belongs to the group: a stranger would lose its clients.
+   */
+  #isMemberWithoutPassword(answers: readonly Answer[]): boolean {
+    const [auth, ...others] = answers;
+    if (!errorOf(auth).includes('without any password configured') || others.some(errorOf)) return false;
+    return this.#options.membership?.standingOf(this.#options, identitySettingsIn(answers)) === 'member';
+  }
+
   /** Records our client ID, or disconnects if the server is not this group's. Once is enough: a restart disconnects. */
   async #finishLogin(answers: readonly Answer[]): Promise<Opened> {
     const { membership, port } = this.#options;
-    const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
+    const { masterauth, announced } = identitySettingsIn(answers);
     this.standing = membership?.standingOf(this.#options, { masterauth, announced });
     const info = parseInfo(answers.slice(-5, -3).map(textOf).join('\r\n'));
     const refusal =
@@ -361,6 +378,12 @@ function logInCommands(options: RedisNodeOptions, predecessor: ClientIdentity | 
     commands.push(['config', 'GET', 'masterauth'], ['config', 'GET', 'replica-announce-ip']);
   commands.push(['client', 'INFO']);
   return commands;
+}
+
+/** Reads the replies to `logInCommands`. */
+function identitySettingsIn(answers: readonly Answer[]): IdentitySettings {
+  const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
+  return { masterauth, announced };
 }
 
 function authentication({ username, password }: RedisNodeOptions): Command[] {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { usersIn } from '../../../../controller/adapters/redis/probe/user-list.ts';
 import type { Effect } from '../../../../reconcilers/action.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
+import { missingPasswords } from '../../../../reconcilers/findings/missing-passwords.ts';
 import {
   passwordRotation,
   rotationActions,
@@ -17,6 +19,8 @@ type Password = 'former' | 'both' | 'accepted' | 'only';
 /** ct101 takes these passwords, and would log in to ct100 with the right one or not. */
 const standby = (password: Password, replicationLogin: 'right' | 'wrong' = 'right') =>
   replicaOf('ct100', { password, replicationLogin });
+const withPasswords = (rules: string) => ({ users: usersIn([`user default on ${rules} +@all`]) });
+const open = { password: 'former', replicationLogin: 'wrong', ...withPasswords('nopass') } as const;
 const unreachable: RedisView = { state: 'silent' };
 const begun = { startTime: ago(90) };
 const until = (seconds: number) => ({ ...begun, formerUntil: ago(seconds) });
@@ -50,6 +54,38 @@ const cases: readonly (readonly [
     begun,
     [],
     until(-60),
+  ],
+  [
+    'ct101 has joined without the previous one',
+    'both',
+    standby('only'),
+    until(-9),
+    ['share ct101'],
+    until(-9),
+  ],
+  [
+    'ct100 has restarted without the previous one',
+    'only',
+    standby('accepted'),
+    until(-9),
+    ['share ct100'],
+    until(-9),
+  ],
+  [
+    'ct101 lacks the previous one, which has expired',
+    'both',
+    standby('only'),
+    until(0),
+    ['retire ct100'],
+    until(0),
+  ],
+  [
+    'ct101 has come back without any password',
+    'only',
+    replicaOf('ct100', open),
+    undefined,
+    ['first ct101'],
+    undefined,
   ],
   ['the clients still have a second', 'accepted', standby('accepted'), until(-1), [], until(-1)],
   [
@@ -90,11 +126,40 @@ const cases: readonly (readonly [
 
 const textOf = (action: Effect) => action.kind === 'rotatePassword' && `${action.stage} ${action.node}`;
 
-for (const [what, password, ct101, open, actions, record] of cases)
+for (const [what, password, ct101, known, actions, record] of cases)
   test(`${actions.join(', ') || 'no password is touched'} when ${what}`, () => {
     const ct100 = primaryView({ password, replicationLogin: 'right' });
-    const status = open === undefined ? {} : { passwordRotation: { ...begun, ...open } };
+    const status = known === undefined ? {} : { passwordRotation: { ...begun, ...known } };
     const group = groupOf({ spec, status, nodes: { ct100: { redis: ct100 }, ct101: { redis: ct101 } } });
     assert.deepEqual(rotationActions(group).map(textOf), actions);
     assert.deepEqual(passwordRotation(group), record);
   });
+
+test('a node whose other password is an even earlier one gets the previous one too', () => {
+  const ct100 = { redis: primaryView({ password: 'both', ...withPasswords('#3 #2') }) };
+  const ct101 = { redis: replicaOf('ct100', { password: 'both', ...withPasswords('#3 #1') }) };
+  const group = groupOf({ spec, status: { passwordRotation: until(-9) }, nodes: { ct100, ct101 } });
+  assert.deepEqual(rotationActions(group).map(textOf), ['share ct101']);
+});
+
+test('a node without the previous password is reported only if it cannot be given it', () => {
+  const factsWith = (ct100: RedisView, paused: boolean) => {
+    const nodes = { ct100: { redis: ct100 }, ct101: { redis: standby('only') } };
+    const group = groupOf({ spec: { ...spec, paused }, status: { passwordRotation: until(-9) }, nodes });
+    return missingPasswords(group).map(({ fact }) => fact);
+  };
+  const reported = ['Redis on ct101 does not accept the previous password.'];
+  assert.deepEqual(factsWith(primaryView({ password: 'both' }), false), []);
+  assert.deepEqual(factsWith(primaryView({ password: 'both' }), true), reported);
+  assert.deepEqual(factsWith(unreachable, false), reported);
+});
+
+test('a first password waits for a host whose watchdog cannot be given it, and status says so', () => {
+  const ct101 = { redis: replicaOf('ct100', open), host: { state: 'silent' } } as const;
+  const group = groupOf({ spec, nodes: { ct100: { redis: primaryView(open) }, ct101 } });
+  assert.deepEqual(rotationActions(group), []);
+  assert.match(
+    missingPasswords(group)[0]?.message ?? '',
+    /without a password\. The host of ct101 is unreachable/,
+  );
+});
