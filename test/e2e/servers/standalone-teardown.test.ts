@@ -1,7 +1,8 @@
 /** `teardown` for a controller that is no systemd service, on real servers with data in snapshots only. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { DatabaseStage, postgresForFile } from '../../controller/adapters/stores/postgres/database-stage.ts';
@@ -156,14 +157,19 @@ test('a teardown takes a group out of its database, and keeps its spec in a file
   await assertOrdinary(stage.a, stage.b);
 });
 
-test('a teardown says before it asks that a password change is unfinished, and locks no client out', async (t) => {
+test('a teardown waits for the end of a password rotation, and ends it itself without a controller', async (t) => {
   const stage = await managed(t);
-  const plan = async () => Object.values(await stage.command('teardown')).join('\n');
-  assert.doesNotMatch(await plan(), /password change/);
+  const previous = stage.a.password;
   assert.equal((await stage.command('rotate-password')).code, 0);
-  assert.match(await plan(), /password change is unfinished.*rotate-password --finish/s);
-  await tearDown(stage);
+  const refusal = await stage.command('teardown', '--yes');
+  assert.match(refusal.err, /Nothing was changed.*rotation is unfinished.*rotate-password --finish/s);
+  assert.equal(await stage.a.call('PING'), 'PONG');
+
   await stage.killController();
-  // These clients still have the previous password.
+  assert.match(Object.values(await stage.command('teardown')).join('\n'), /previous password is revoked/);
+  await tearDown(stage);
+  for (const server of stage.nodes) server.password = (await readFile(stage.passwordFile, 'utf8')).trim();
   await assertOrdinary(stage.a, stage.b);
+  for (const server of stage.nodes)
+    assert.doesNotMatch(String(await server.call('ACL', 'LIST')), new RegExp(hash('sha256', previous)));
 });

@@ -1,7 +1,9 @@
 /** Returns a group's servers to ordinary replication, as a controller does when the group is deleted. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../../../reconcilers/facts/group-facts.ts';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { isGuarded } from '../../../../reconcilers/facts/replication/resync-guard.ts';
 import { releaseGuard } from '../../../../reconcilers/plan/admission.ts';
 import { restoredSettings } from '../../../../reconcilers/plan/settings/apply-imposed.ts';
@@ -12,6 +14,7 @@ import { inOrder } from '../../../loop/execute/outcomes.ts';
 import { persist } from '../../../loop/execute/persist.ts';
 import { probeForRelease, releaseNodes } from '../../../loop/pass/release-nodes.ts';
 import { removeAllWatchdogs } from '../../../loop/pass/retire.ts';
+import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type NodeSource, usingNodes } from '../../operations/connect-nodes.ts';
@@ -74,14 +77,21 @@ export function checkReleasable(source: NodeSource, status: Status): Promise<Rel
   });
 }
 
-/** For a teardown's plan. Without a controller, a node's own files decide what a restart leaves valid. */
-export const unfinishedRotation = ({ passwordRotation }: Status): string[] =>
-  passwordRotation === undefined
-    ? []
-    : [
-        'a password change is unfinished: the previous password will not expire, but a restart of Redis may end it',
-        'to finish the change first, give every client the new password and use rotate-password --finish',
-      ];
+/**
+ * Returns what a teardown's plan says about a password rotation, which would never end without a controller. Throws
+ * UnderstudyError if the controller can still finish it, since only that checks which clients would be locked out.
+ */
+export async function checkRotation(access: GroupAccess): Promise<string[]> {
+  if ((await access.record()).status.passwordRotation === undefined) return [];
+  if (access.group.spec.paused || !(await access.isControllerRunning()))
+    return [
+      'a password rotation is unfinished: the previous password is revoked, so every client needs the new one',
+    ];
+  throw new UnderstudyError(
+    'EditFailed',
+    `Nothing was changed, because a password rotation is unfinished. Give every client the new password, and then run: ${operatorCommand(access, 'rotate-password', '--finish')}`,
+  );
+}
 
 interface ReleaseOptions {
   /** A controller runs and has lost the group, so it releases the servers first. */

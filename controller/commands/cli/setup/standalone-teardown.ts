@@ -33,7 +33,7 @@ import { copyToFile } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, type Releasable, releaseRedis, unfinishedRotation } from './release-redis.ts';
+import { checkReleasable, checkRotation, type Releasable, releaseRedis } from './release-redis.ts';
 import { hasSystemd } from './service.ts';
 import {
   checkSettled,
@@ -62,6 +62,8 @@ interface Leaving extends ServiceGroup, Releasable {
   /** False if an interrupted teardown has taken the group from the controller already. */
   readonly isStored: boolean;
   readonly hasController: boolean;
+  /** Further consequences, for the plan. */
+  readonly notes: readonly string[];
 }
 
 export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags): Promise<CommandOutcome> {
@@ -91,7 +93,7 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
       {
         on: thisMachine,
         summary: 'Return every Redis to ordinary replication, and save that for its next start',
-        details: [`it gets its earlier ${implicitSettings.join(', ')}`, ...unfinishedRotation(status)],
+        details: [`it gets its earlier ${implicitSettings.join(', ')}`, ...leaving.notes],
         apply: () => usingGroup({ file: existsSync(hidden) ? hidden : file }, release),
       },
       // Other groups on these hosts may belong to another controller.
@@ -143,16 +145,17 @@ async function findLeaving(choice: GroupChoice): Promise<Leaving> {
       const [{ group }, file] = [access, hidden.slice(0, -removingSuffix.length)];
       const found = await checkReleasable(access, (await readRecordedStatus(file, stateDir, group)).status);
       const isStored = database !== undefined;
-      return { ...found, file, group, stateDir, database, isStored, hasController: false };
+      return { ...found, file, group, stateDir, database, isStored, hasController: false, notes: [] };
     });
   await checkSettled(choice);
   return usingGroup(choice, async (access) => {
     const { group, location } = access;
     const file = database === undefined ? location : join(path, `${group.metadata.name}.database.yaml`);
     const hasController = (await access.isControllerRunning()) || (await isClaimed(file, stateDir));
+    const notes = await checkRotation(access);
     if (hasController) await checkGoneFromGit(choice);
     const found = await checkReleasable(access, (await access.record()).status);
-    return { ...found, file, group, stateDir, database, isStored: true, hasController };
+    return { ...found, file, group, stateDir, database, isStored: true, hasController, notes };
   });
 }
 

@@ -24,7 +24,7 @@ import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, releaseRedis, unfinishedRotation } from './release-redis.ts';
+import { checkReleasable, checkRotation, releaseRedis } from './release-redis.ts';
 import { nodeRemovals } from './removed-nodes.ts';
 import { restoreRedis } from './restore-redis.ts';
 import { checkRootAndSystemd, service, serviceRemoval, stopService, systemctl } from './service.ts';
@@ -154,12 +154,7 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
 /** Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's file. */
 async function releaseGroup(removal: Teardown): Promise<Change> {
   const { file, group, stateDir, record, primary, others } = removal;
-  const notes =
-    unfinishedTeardown() === undefined
-      ? await usingGroup(choiceOf(removal), async (access) =>
-          unfinishedRotation((await access.record()).status),
-        )
-      : [];
+  const notes = unfinishedTeardown() === undefined ? await usingGroup(choiceOf(removal), checkRotation) : [];
   const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
