@@ -17,13 +17,15 @@ import { whyCannotStart } from '../../operations/who-acts.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import { recordedAfterBackup, recordedNow } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
+import { clientLines } from './client-lines.ts';
+import { setFirstPassword } from './first-password.ts';
 
 interface RotateOptions {
   /** Only show the progress of the rotation. */
   readonly show?: boolean | undefined;
   /** Revoke the previous password now. */
   readonly finish?: boolean | undefined;
-  /** Revoke it even if programs still use it. */
+  /** Revoke it even if programs still use it, or set a first password even if programs are connected. */
   readonly yes?: boolean | undefined;
   readonly timeout: number;
 }
@@ -45,10 +47,19 @@ export async function rotatePasswordCommand(
   if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
   const { passwordRotation: open } = (await target.record()).status;
   if (options.finish === true && open !== undefined) return revokePrevious(terminal, options, target, open);
-  if (open === undefined && options.finish !== true && options.show !== true)
-    await startRotation(terminal, options, target);
+  const hasPassword = target.group.spec.redis.auth !== undefined;
+  if (open !== undefined || options.finish === true || options.show === true)
+    return hasPassword ? reportProgress(target) : done(noPassword(target), { former: [] });
+  await checkMayChange(terminal, target);
+  if (!hasPassword) return setFirstPassword(target, randomPassword(), options);
+  await renewPassword(terminal, target, options.timeout);
   return reportProgress(target);
 }
+
+const randomPassword = (): string => randomBytes(32).toString('hex');
+
+const noPassword = (target: GroupAccess): string =>
+  `Redis has no password in this group. To set one, run: ${operatorCommand(target, 'rotate-password')}`;
 
 const unreachableNodes = async (target: GroupAccess): Promise<readonly string[]> =>
   ((await target.record()).status.nodes ?? []).filter(({ reachable }) => !reachable).map(({ name }) => name);
@@ -58,7 +69,7 @@ async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
   return blocker(recordedNow(target, status), 'revokePassword')?.message;
 }
 
-async function startRotation(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
+async function checkMayChange(terminal: Terminal, target: GroupAccess): Promise<void> {
   const conflict = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
   if (conflict !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${conflict}`);
   const [unreachable] = await unreachableNodes(target);
@@ -67,7 +78,6 @@ async function startRotation(terminal: Terminal, options: RotateOptions, target:
       'AlreadyRunning',
       `Redis on ${unreachable} does not answer, so it could not be given a new password. Nothing was changed.`,
     );
-  await renewPassword(terminal, target, options.timeout);
 }
 
 const userOf = ({ group }: GroupAccess): string => groupUser(group.spec);
@@ -86,12 +96,6 @@ async function outdatedClients(
   );
 }
 
-const nameOf = ({ program, address, node }: RedisClient): string =>
-  `${program === undefined ? address : `${program} on ${address}`}, connected to ${node}`;
-
-const listOf = (clients: readonly RedisClient[]): readonly string[] =>
-  [...new Set(clients.map(nameOf))].sort().map((line) => `  ${line}`);
-
 async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
   const { passwordRotation: open } = (await target.record()).status;
   if (open === undefined)
@@ -106,7 +110,7 @@ async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
       ? []
       : [
           'These are connected since before the change, so with the former one. Restart each once it has the new one:',
-          ...listOf(former),
+          ...clientLines(former),
         ]),
     `To look again, run: ${operatorCommand(target, 'rotate-password', '--show')}`,
     `To end the former one now, run: ${operatorCommand(target, 'rotate-password', '--finish')}`,
@@ -145,7 +149,7 @@ async function revokePrevious(
   if (former.length > 0 && options.yes !== true) {
     const lines = [
       'Refused: these are connected with the former password, and could not connect again:',
-      ...listOf(former),
+      ...clientLines(former),
       `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password', '--finish', '--yes')}`,
     ];
     return refused(lines.join('\n'), { reason: 'FormerInUse', former });
@@ -177,7 +181,7 @@ async function reportRefused(target: GroupAccess, requestedAt: number): Promise<
   const who =
     lockedOut.length === 0
       ? ['Every program had to connect again, and none was refused.']
-      : ['These were refused. Give them the new one, and restart them:', ...listOf(lockedOut)];
+      : ['These were refused. Give them the new one, and restart them:', ...clientLines(lockedOut)];
   const text = ['The former password is no longer accepted anywhere.', ...who].join('\n');
   return done(text, { former: [], refused: lockedOut });
 }
@@ -187,8 +191,7 @@ const requestSeconds = 65;
 
 async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
   const { passwordFrom: source, formerPasswordFrom } = access.group.spec.redis.auth ?? {};
-  if (source === undefined)
-    throw new UnderstudyError('NotSupported', 'Redis has no password in this group (spec.redis.auth).');
+  if (source === undefined) throw new UnderstudyError('NotSupported', noPassword(access));
   if (source.env === undefined) return access.writableSecret(source);
   // A restarted controller knows only its variables, and cannot log in without the current password.
   const former = formerPasswordFrom?.env ?? `FORMER_${source.env}`;
@@ -209,7 +212,7 @@ async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
 async function renewPassword(terminal: Terminal, access: GroupAccess, seconds: number): Promise<void> {
   const secret = await passwordSecret(access);
   await secret.check?.();
-  const password = randomBytes(32).toString('hex');
+  const password = randomPassword();
   const hash = createHash('sha256').update(password).digest('hex');
   const at = Date.now();
   const submit = (isCancelled: boolean) =>
