@@ -171,6 +171,9 @@ export const setSpecField = (text: string, field: 'primary' | 'paused', value: s
 export const setRedisSetting = (text: string, name: string, value: string): string =>
   setInSpec(text, ['redis', 'config', name], value);
 
+export const setPasswordFile = (text: string, file: string): string =>
+  setInSpec(text, ['redis', 'auth', 'passwordFrom', 'file'], file);
+
 /** The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor. */
 export class EditError extends Error {
   override readonly name = 'EditError';

@@ -43,6 +43,8 @@ ask_redis() { # COMMAND...: prints the reply, within a second
 ask_by_cli() { # USER COMMAND...
   local user="$1" cli=redis-cli
   shift
+  # Until Redis has its first password, AUTH without a user fails, and redis-cli 6.2 then sends no command.
+  [ -z "${REDISCLI_AUTH-}" ] || : "${user:=default}"
   set -- -h "$redis_host" -p "$redis_port" ${user:+--user "$user"} "$@"
   [ ! -s "$run/ca" ] || set -- --cacert "$run/ca" "$@"
   [ ! -s "$run/client.pem" ] || set -- --cert "$run/client.pem" --key "$run/client.pem" "$@"

@@ -12,6 +12,7 @@ import { restoredSettings } from '../../../reconcilers/plan/settings/apply-impos
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';
+import { revokeAtRelease } from './release-password.ts';
 
 interface ReleasedGroup {
   readonly group: Pick<FailoverGroup, 'spec'>;
@@ -34,7 +35,10 @@ export async function probeForRelease(released: ReleasedGroup, now: number): Pro
   return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
 
-/** Restores overridden settings: all if `released`, else only temporary ones. Warns of each node that may keep ours. */
+/**
+ * Restores overridden settings: all if `released`, which also ends a password rotation, else only temporary ones.
+ * Warns of each node that may keep ours.
+ */
 export async function restoreSettings(
   group: GroupFacts,
   nodes: ReleasedGroup['nodes'],
@@ -60,7 +64,8 @@ export async function restoreSettings(
       `Redis on ${node.name} ${why}, so it may keep the controller's settings. Check them in redis.conf. The earlier ones are: ${earlier.join(', ')}.`,
     ];
   });
-  return (await Promise.all(warnings)).flat();
+  const unrestored = (await Promise.all(warnings)).flat();
+  return state === 'released' ? [...unrestored, ...(await revokeAtRelease(group, nodes))] : unrestored;
 }
 
 /**
