@@ -89,7 +89,7 @@ export function actionText(action: Action): string {
     case 'disconnectClients':
       return `Disconnect the clients of ${action.node}, so that they authenticate again.`;
     case 'rotatePassword':
-      if (action.stage === 'first') return `Make ${action.node} require the password.`;
+      if (action.stage === 'first') return `Make ${action.node} ask for the password.`;
       if (action.stage === 'share')
         return `Make ${action.node} accept the old password too, as ${action.from} does.`;
       return action.stage === 'accept'
