@@ -83,6 +83,8 @@ export type Effect =
        * The replica's `errorReplies` at the last probe. With more, it has rejected a write since, and is not promoted.
        */
       readonly knownErrorReplies?: number;
+      /** The old primary's `maxmemory`, if it had one. A node whose own limit is too low for its data gets this one. */
+      readonly primaryMaxMemoryBytes?: number;
     }
   | {
       readonly kind: 'repoint';

@@ -28,6 +28,7 @@ import { lastCopyNow } from './facts/replication/kept-copies.ts';
 import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterProbe } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
+import { savedPositionNow } from './facts/replication/saved-position.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
 import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/observed-time.ts';
@@ -43,6 +44,7 @@ import { isRecent, lastGrowth, lastOutOfMemory } from './findings/redis-limits.t
 import { processAfter } from './lineage/run.ts';
 import { restartsAsNow } from './plan/replaced-primary.ts';
 import { hasUnsavedSetting } from './plan/settings/costly-settings.ts';
+import { confirmedNow } from './primary/absent-replica.ts';
 import { writeBlockNow } from './primary/blocked-writes.ts';
 import { closedAtNow, lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
@@ -153,6 +155,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     // A rollout brings new code, so it resets the backoff for starting warm programs.
     warmUps: isStoppedByRollout(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
+    confirmed: confirmedNow(group, node),
+    savedPosition: savedPositionNow(node),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
     outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,
     diskFailingSince: node.primary?.diskFailing === true ? (before.diskFailingSince ?? now) : undefined,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { flag, listOf, recordOf, utcTime } from '../field-formats.ts';
 import { restoreBookkeeping } from '../requests/restore-request.ts';
+import { failoverBookkeeping } from './failover-status.ts';
 
 export const faultReasons = [
   'CandidateTooSmall',
@@ -177,6 +178,7 @@ export const internalSchema = z
       .describe('Further fields of the incident in notices.incident'),
     reminders: remindersSchema.optional(),
     snapshotQuestion: snapshotQuestionSchema.optional(),
+    ...failoverBookkeeping,
     ...restoreBookkeeping,
   })
   .describe("The controller's own bookkeeping. It is no interface, and any release may change it");

@@ -116,6 +116,21 @@ export interface LastRenewal {
   readonly killAfterSeconds: number;
 }
 
+/** Offsets under one replication ID of a primary. */
+export interface SavedPosition {
+  readonly replicationId: string;
+  /** Its RDB file has at least the writes up to here. */
+  readonly saved: number | undefined;
+  /** The last probe at which no save was running. The next save that ends has at least those writes. */
+  readonly pending: number | undefined;
+}
+
+/** How far a replica may have confirmed its primary's writes, as of that primary's last probe. */
+export interface Confirmed extends Pick<History, 'replicationId' | 'offset'> {
+  /** It was still replicating, so it may also have confirmed writes beyond `offset`. */
+  readonly isOpenEnded: boolean;
+}
+
 /** A change on a node that the controller did not make. `name` is the unit or the setting. */
 export interface ManualChange {
   readonly kind: 'stop' | 'start' | 'promote' | 'set';
@@ -241,6 +256,8 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */
   readonly heard?: { readonly of: string; readonly at: number } | undefined;
   readonly integrity?: KnownIntegrity | undefined;
+  readonly confirmed?: Confirmed | undefined;
+  readonly savedPosition?: SavedPosition | undefined;
   readonly inSyncSince?: number | undefined;
   /** Since when (ms) it has been out of sync with a primary that answers. */
   readonly outOfSyncSince?: number | undefined;

@@ -32,7 +32,7 @@ type Rule = (from: string, to: string, load: Load) => Cost | false;
  */
 const fullShare = 0.9;
 
-const isFull = (used: number, limit: number): boolean => limit > 0 && used >= limit * fullShare;
+export const isFull = (used: number, limit: number): boolean => limit > 0 && used >= limit * fullShare;
 /** 0 means no limit. */
 const isLowered = (from: string, to: string): boolean =>
   to !== '0' && (from === '0' || Number(to) < Number(from));
