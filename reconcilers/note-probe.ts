@@ -156,7 +156,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     warmUps: isStoppedByRollout(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
     confirmed: confirmedNow(group, node),
-    savedPosition: savedPositionNow(node),
+    savedPosition: savedPositionNow(group, node),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
     outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,
     diskFailingSince: node.primary?.diskFailing === true ? (before.diskFailingSince ?? now) : undefined,

@@ -125,11 +125,8 @@ export interface SavedPosition {
   readonly pending: number | undefined;
 }
 
-/** How far a replica may have confirmed its primary's writes, as of that primary's last probe. */
-export interface Confirmed extends Pick<History, 'replicationId' | 'offset'> {
-  /** It was still replicating, so it may also have confirmed writes beyond `offset`. */
-  readonly isOpenEnded: boolean;
-}
+/** The position up to which a replica may have confirmed writes. `any`: it replicated at its primary's last probe. */
+export type Confirmed = Pick<History, 'replicationId' | 'offset'> | 'any';
 
 /** A change on a node that the controller did not make. `name` is the unit or the setting. */
 export interface ManualChange {

@@ -8,6 +8,7 @@ import type { ServerView } from '../../../reconcilers/facts/observation.ts';
 import { deviatingSettings } from '../../../reconcilers/plan/settings/costly-settings.ts';
 import { aofOff, isAofUnfinished } from '../../../reconcilers/plan/settings/first-aof.ts';
 import { appliedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
+import { loadOf } from '../../../reconcilers/plan/settings/setting-costs.ts';
 import type { StartRecord } from '../../ports/host.ts';
 import { list } from './answers.ts';
 import { listUsers } from './guard/guard-state.ts';
@@ -66,11 +67,19 @@ async function directivesOf(
     value: [
       `# ${view.configFile ?? ''}`,
       ...groupIdLines,
+      ...memoryLines(spec, view),
       ...settings,
       ...enabledGuardUsers,
       ...(passwordLine === undefined ? [] : [passwordLine]),
     ],
   };
+}
+
+/** A limit that the spec does not set stays the config file's, unless the hook finds that too low for the data. */
+function memoryLines(spec: FailoverGroupSpec, view: ServerView): string[] {
+  const { limitBytes, usedBytes } = loadOf(view, undefined);
+  const isInSpec = Object.hasOwn(spec.redis.config, 'maxmemory');
+  return isInSpec || limitBytes === 0 ? [] : [`# memory ${limitBytes} ${usedBytes}`];
 }
 
 /** Settings whose value is several arguments in a file, and how many Redis 6.2 accepts in one line. */
