@@ -87,6 +87,21 @@ release() {
   finish "done: the watch of $group is gone, and Redis takes writes without a replica"
 }
 
+# A replica ignores maxmemory, and would evict the excess as soon as it is promoted. The raised limit also goes
+# into the start record, if there is one.
+make_data_fit() {
+  local info value limit used
+  info=$(ask_redis info memory)
+  field maxmemory && limit=$value && field used_memory && used=$value || return 0
+  ! field mem_not_counted_for_evict || used=$((used - value))
+  [ "$limit" -gt 0 ] && [ "$used" -gt "$limit" ] || return 0
+  value=$((used + used / 4))
+  order_redis "config set maxmemory $value"
+  echo "Raised maxmemory from $limit to $value bytes, because the data takes $used."
+  [ ! -r "$lib/start/directives" ] ||
+    store directives "$(grep -Ev '^(maxmemory|# memory) ' "$lib/start/directives"; echo "maxmemory $value")"
+}
+
 # For root at the node's console, when the controller is lost: this node is primary and runs the programs.
 take_over() {
   local redis_port units patience="$patience" answer redis_host role
@@ -107,6 +122,7 @@ take_over() {
   # It would refuse writes again.
   systemd stop -- "$watch" 2>/dev/null
   role=$(ask_redis role)
+  case $role in slave*) make_data_fit ;; esac
   order_redis 'replicaof no one'
   case $role in slave*) [ ! -d "$lib/start" ] || note_promotion ;; esac
   go_on_alone

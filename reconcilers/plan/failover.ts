@@ -122,4 +122,7 @@ const promotion = (
   ...(replica?.errorReplies !== undefined &&
     integrity?.fault === undefined && { knownErrorReplies: replica.errorReplies }),
   onlyIfPrimaryUnreachable: from.data === undefined,
+  ...(group.status.internal?.primaryMaxMemoryBytes !== undefined && {
+    primaryMaxMemoryBytes: group.status.internal.primaryMaxMemoryBytes,
+  }),
 });

@@ -126,7 +126,7 @@ export function tooSmall(node: NodeFacts, from: NodeFacts, limit: number): Findi
   return worded({
     reason: Reason.CandidateTooSmall,
     fact: `${node.name}'s data takes more memory than its maxmemory allows (${limits}).`,
-    why: 'As the primary it would evict keys or refuse writes.',
+    why: 'A switchover is refused, and a failover would have to raise that limit.',
     step: `If its machine has the memory, set spec.redis.config.maxmemory to ${wanted}.`,
   });
 }

@@ -101,9 +101,10 @@ reasons:
       partly: runs `BGSAVE` once the disk has room (`repair.failedSaves`)
       ground: reach
   CandidateTooSmall:
-    meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
+    meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes. A switchover is refused. A failover raises the limit first."
     remedy: Raise `maxmemory` in `spec.redis.config`.
     repaired:
+      partly: raises the limit in a failover
       ground: choice
       detail: the host may not have more memory
   CandidateUnproven:

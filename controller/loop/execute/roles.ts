@@ -12,6 +12,7 @@ import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { usedAddress } from '../../../reconcilers/facts/replication/replication-addresses.ts';
 import { hasOnlyExpired } from '../../../reconcilers/lineage/expiry.ts';
 import { historyOf, isMovedByPings, noOffset } from '../../../reconcilers/lineage/history.ts';
+import { raisedLimit } from '../../../reconcilers/plan/raised-limit.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { RedisReason } from '../../adapters/redis/refusals.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -50,8 +51,12 @@ export async function promote(
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
   if (view.role === 'replica' && (view.errorReplies ?? 0) > (options.knownErrorReplies ?? Infinity))
     return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
-  const unfenced = await openToWrites(node, view);
-  if (unfenced.kind !== 'done') return unfenced;
+  const limit = view.role === 'replica' ? raisedLimit(view, options.primaryMaxMemoryBytes) : undefined;
+  const prepared = await inOrder([
+    ...(limit === undefined ? [] : [() => node.redis.setConfig({ maxmemory: String(limit) })]),
+    () => openToWrites(node, view),
+  ]);
+  if (prepared.kind !== 'done') return prepared;
   // A controller may have paused the node's writes to copy its data, and not resumed them.
   if (view.role === 'primary') {
     const resumed = await node.redis.resumeWrites();

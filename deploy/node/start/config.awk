@@ -11,6 +11,7 @@ BEGIN {
   # Redis refuses to remove a hash that the user lacks.
   while ((getline < (ENVIRON["FOLDER"] "/passwords")) > 0) revoked = revoked " " $1 " !" substr($1, 2)
   while ((getline < (ENVIRON["FOLDER"] "/directives")) > 0) {
+    if ($1 == "#" && $2 == "memory") { running_limit = $3; used_bytes = $4 }
     if ($1 == "user") recorded[$2] = $0
     else if ($1 != "#") out["own"] = out["own"] $0 "\n"
     if ($1 == "user" && $2 == login) for (at = 3; at <= NF; at++) if ($at ~ /^#/) hashes = hashes " " $at
@@ -33,6 +34,14 @@ function spelled(word,   at, text, byte) {
   return "\"" text "\""
 }
 
+# Returns a size of a config file in bytes: 1k is 1000, and 1kb is 1024.
+function in_bytes(size,   power) {
+  size = tolower(size)
+  power = match(size, /[kmg]/) ? index("kmg", substr(size, RSTART, 1)) : 0
+  return size * (size ~ /b$/ ? 1024 : 1000) ^ power
+}
+
+$4 == "maxmemory" { file_limit = in_bytes($5) }
 $4 == "#unread" { unread = 1 }
 $4 == "aclfile" { has_acl_file = $5 != "\\c" }
 $4 ~ /^(master|primary)auth$/ { out["masterauth"] = $5 == "\\c" ? "" : "yes" }
@@ -57,6 +66,8 @@ $1 != "-" && $4 != "include" && NF > 3 {
 }
 
 END {
+  # A primary evicts at once what does not fit. So a higher limit stays while the data needs it.
+  if (file_limit > 0 && file_limit < running_limit + 0 && used_bytes + 0 >= 0.9 * file_limit) out["own"] = out["own"] "maxmemory " running_limit "\n"
   # Redis does not start with a user that is declared twice, or beside an ACL file.
   if (has_acl_file) out["passwords"] = "elsewhere"
   else if (!unread) for (name in recorded) if (!(name in declared) && (name != login || outdated)) out["own"] = out["own"] recorded[name] "\n"

@@ -10,8 +10,8 @@
 #                 $named_peers  NAME=HOST:PORT,… or -
 #               For example: understudy-replica-a - 1 6379 b=10.92.3.2:6379
 #   epoch       that of the controller's last assignment
-#   directives  "# PATH" of the config file, "# mark USER MARK" for each node, then settings and users as
-#               lines of such a file
+#   directives  "# PATH" of the config file, "# mark USER MARK" for each node, "# memory LIMIT USED" (bytes),
+#               then settings and users as lines of such a file
 #   passwords   the hash of every password that the group has had here
 #   file-state  the config file's lines on role and guard, as of the record
 #   login, ca, client.pem   the Redis credentials
