@@ -19,6 +19,9 @@ const leaseSeconds = checkAcross(wholeSeconds, (value) =>
   ],
 });
 
+// Long enough for a replica that stalls in a fork or a live migration.
+const defaultReplicaWaitSeconds = 10;
+
 export const failoverSpec = z.strictObject({
   mode: z
     .enum(['Automatic', 'Manual'])
@@ -47,7 +50,7 @@ export const failoverSpec = z.strictObject({
   waitForReplicaSeconds: wholeSeconds
     .optional()
     .describe(
-      'With three or more nodes: how long a failover waits for an unreachable replica, which may have writes that the others lack. Absent or 0: it does not wait. Failovers that you ask for are not delayed.',
+      `With three or more nodes: how long a failover waits for an unreachable replica that may have writes which the others lack. Absent: ${defaultReplicaWaitSeconds}. 0 turns the wait off. Failovers that you ask for are not delayed.`,
     ),
   cooldownSeconds: wholeSeconds
     .default(300)
@@ -79,6 +82,9 @@ export const failoverSpec = z.strictObject({
       'When a lease has expired, units that have not stopped after this many seconds are killed. 2 or 3; absent: 3.',
     ),
 });
+
+export const replicaWaitSecondsOf = ({ waitForReplicaSeconds }: z.infer<typeof failoverSpec>): number =>
+  waitForReplicaSeconds ?? defaultReplicaWaitSeconds;
 
 interface LeasePolicy {
   readonly units: readonly unknown[];

@@ -119,6 +119,15 @@ function countsAsClosed({ spec, now }: GroupFacts, node: NodeFacts): boolean {
   return isRecent && (processEvidence(node.host) ?? 'none') === 'none';
 }
 
+/** For how long (ms) a failover may still wait, if only a port that was closed a moment ago shows Redis's exit. */
+export function closedPortCountsForMs(group: GroupFacts, node: NodeFacts): number {
+  const { closedAt } = node.memory;
+  if (closedAt === undefined || node.redis.state !== 'silent' || !countsAsClosed(group, node))
+    return Infinity;
+  const endsAt = closedAt + group.spec.failover.stoppedGraceSeconds * 1000 + closedForMs;
+  return endsAt - 2 * maxProbeGapMs - group.now;
+}
+
 /** Returns since when (ms) the port has been in its current state. Earlier timeouts do not count as loading or busy. */
 function portSince({ redis, memory }: NodeFacts, now: number): number {
   const { redisDownSince: down = now, loadingSince = down, busySince = down } = memory;

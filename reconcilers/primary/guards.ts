@@ -4,6 +4,7 @@ import { type Check, firstFinding } from '../checklist.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, isInFuture } from '../facts/time/wall-clock.ts';
@@ -11,6 +12,7 @@ import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { maxRetryMs } from '../transition/failed-attempt.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
+import { awaitedReplica } from './absent-replica.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { catchingUp, isStreaming } from './catching-up.ts';
 import { cooldownWait } from './cooldown.ts';
@@ -24,7 +26,6 @@ import {
   retryingLater,
   unprovedStop,
   waitingForHost,
-  waitingForReplica,
   writableReplica,
 } from './verdict-wording.ts';
 
@@ -60,7 +61,18 @@ const cooldownAllows: Check<Failover> = (failover) => {
 const replicasAnswer: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
   if (from === undefined || to?.primary !== undefined || isRequested(failover)) return undefined;
-  return awaitedReplica(group, from);
+  const { redisDownSince, lostSince = 0 } = from.memory;
+  if (redisDownSince === undefined) return undefined;
+  return awaitedReplica(group, { from, to, lostAt: Math.max(redisDownSince, lostSince) });
+};
+
+/** For a primary that has restarted with less data. Only the resync guard keeps it from overwriting `to` meanwhile. */
+const rescuersAnswer: Check<Failover> = (failover) => {
+  const { group, from, to } = failover;
+  if (from?.primary === undefined || to?.replica === undefined || isRequested(failover)) return undefined;
+  const lostAt = from.memory.run?.since;
+  if (lostAt === undefined || !isGuarded(to)) return undefined;
+  return awaitedReplica(group, { from, to, lostAt });
 };
 
 /**
@@ -76,9 +88,9 @@ export function whyNotFailOver(
   failover: Required<Failover> & { readonly from: NodeFacts },
 ): Finding | undefined {
   const { group, from, to } = failover;
-  // Never wait if the primary has restarted with less data than a replica still has: waiting would lose that data.
-  if (isStale(group, from)) return undefined;
-  const finding = firstFinding([...policyGuards, ...temporaryGuards], failover);
+  // If the primary has restarted with less data than a replica still has, only a better replica is worth a wait.
+  const guards = isStale(group, from) ? [rescuersAnswer] : [...policyGuards, ...temporaryGuards];
+  const finding = firstFinding(guards, failover);
   return finding && failoverHeldUp(group, finding, to);
 }
 
@@ -174,22 +186,6 @@ export function whyNotSwitchOver(switchover: Move): Finding | undefined {
   const finding = firstFinding(inProgressGuards, switchover);
   const isBrief = hostReasons.includes(finding?.reason) && briefHostTimeout(group) !== undefined;
   return isBrief ? undefined : finding;
-}
-
-/** Delays a failover for an unreachable replica, which may be the only one that confirmed a write to WAIT 1. */
-function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined {
-  const { spec, nodes } = group;
-  const { waitForReplicaSeconds: seconds = 0 } = spec.failover;
-  const { redisDownSince, lostSince = 0 } = from.memory;
-  if (seconds === 0 || redisDownSince === undefined) return undefined;
-  // The wait counts from the loss of the primary.
-  const retryInMs = seconds * 1000 - observedMs(group, Math.max(redisDownSince, lostSince));
-  const absent = nodes.find(
-    ({ name, data, recorded }) => name !== from.name && data === undefined && recorded?.inSync !== undefined,
-  );
-  return absent === undefined || retryInMs <= 0
-    ? undefined
-    : { ...waitingForReplica(absent, seconds), retryInMs };
 }
 
 /**

@@ -219,7 +219,7 @@ for (const [what, options, reason] of switchovers)
 
 const cases: readonly (readonly [string, GroupOptions, number | undefined])[] = [
   ['waits for the rest of waitForReplicaSeconds', {}, 20_000],
-  ['does not wait by default', { failover: {} }, undefined],
+  ['does not wait if that is turned off', { failover: { waitForReplicaSeconds: 0 } }, undefined],
   ['does not wait once the time is over', { failover: { waitForReplicaSeconds: 10 } }, undefined],
   ['does not wait when it is requested', { spec: { primary: 'ct101' } }, undefined],
 ];
