@@ -191,7 +191,12 @@ function outageEndFor({ subject, since }: AlertRecord, cause: ReportedFinding, c
 }
 
 /** These findings offer the operator a command, but can also end by themselves, so they do not need a person. */
-const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLease, Reason.WaitingForReplica];
+const waits: readonly string[] = [
+  Reason.PrimaryUnverified,
+  Reason.WaitingForLease,
+  Reason.WaitingForReplica,
+  Reason.WaitingForRestart,
+];
 
 export const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.RedisCrashLooping ||

@@ -1,3 +1,4 @@
+import type { RestartFirst } from '../../crd/status/failover-status.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -19,6 +20,7 @@ import { expectedPrimary } from './expected-primary.ts';
 import { standbyIsReady, whyNotFailOver, whyNotSwitchOver } from './guards.ts';
 import { requestForPrograms } from './hung-programs.ts';
 import {
+  closingRemedy,
   firstStart,
   maxclientsRemedy,
   type Remedy,
@@ -34,6 +36,7 @@ import {
   requestForRollout,
   requestOf,
 } from './request.ts';
+import { countedFromFailure, waitForRestart } from './restart-first.ts';
 import { waitForSnapshot } from './snapshot-wait.ts';
 import { whyUnverified } from './stale-primary.ts';
 import {
@@ -59,6 +62,8 @@ export interface PrimaryVerdict {
   readonly adopted?: 'first' | 'byHand';
   /** An action that may bring Redis back without a change of primary. */
   readonly remedy?: Remedy;
+  /** Set while the failover waits for a restart of the primary. */
+  readonly restartFirst?: RestartFirst;
   /** The time (ms from now) after which a timeout may change this verdict. */
   readonly decidesInMs?: number;
 }
@@ -83,7 +88,8 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const current = nodeOf(group, expected.node);
   // A primary that is loading its data gets another timeout if an operator has requested its successor.
   const isAsked = wouldFailOverToRequestedNode(group, current);
-  const { says, ...result } = analyse(evidenceOf(group, current), spec.failover, isAsked);
+  const evidence = countedFromFailure(group, current, evidenceOf(group, current));
+  const { says, ...result } = analyse(evidence, spec.failover, isAsked);
   const analysis = { ...result, ...analysisWording(says, current, group) };
   const base = withFields<PrimaryVerdict>(
     { current: current.name, analysis, settled: false },
@@ -95,7 +101,7 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   return { ...base, ...(blockIfIsolated(current, group.now) ?? decideFailover(group, current, analysis)) };
 }
 
-type VerdictPart = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy'>;
+type VerdictPart = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy' | 'restartFirst'>;
 
 const blockedBy = ({ retryInMs, ...blocked }: Finding): VerdictPart =>
   withFields<VerdictPart>({ blocked }, { decidesInMs: retryInMs });
@@ -195,8 +201,15 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis &
     how: 'promote',
   };
   if (kind !== 'Failover' || continues) return { change };
-  const finding = whyNotFailOver({ group, from, to: nodeOf(group, best.name) });
-  return finding === undefined ? { change } : blockedBy(finding);
+  const to = nodeOf(group, best.name);
+  const restart = waitForRestart({ group, from, to, analysis });
+  if (restart !== undefined)
+    return withFields(blockedBy(restart.blocked), {
+      remedy: restart.remedy,
+      restartFirst: restart.restartFirst,
+    });
+  const finding = whyNotFailOver({ group, from, to });
+  return finding === undefined ? { change } : withFields(blockedBy(finding), { remedy: closingRemedy(from) });
 }
 
 /**

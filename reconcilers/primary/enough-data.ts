@@ -2,7 +2,8 @@ import type { Check } from '../checklist.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { instantOf } from '../facts/time/wall-clock.ts';
+import { positionAcrossRestart, restartOnRecord } from '../facts/replication/restarted-position.ts';
+import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
@@ -41,6 +42,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   // Compare with `from` as it is now, or else as this process last saw it, or else with the position in status.
   const reference =
     fromData ??
+    (data.role === 'replica' ? positionAcrossRestart(group, from, data) : undefined) ??
     latestObservation(group, from.name, from.lastSeen) ??
     lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
@@ -114,8 +116,11 @@ export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Findin
 export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
-  // Add `waitForReplicaSeconds`, or that wait would itself disqualify every candidate.
+  // Add `waitForReplicaSeconds` if it is set, or a long wait would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
+  // Failed starts hide when the primary exited. Status has the probe before that, also for a new controller.
+  const probedAt = restartOnRecord(group, from)?.kept.time;
+  if (probedAt !== undefined && group.now - pastInstantOf(group, probedAt) <= tolerated) return undefined;
   // safeguard: unreplicated-time
   if (unreplicatedMs(node, from, group, writesEndByLinks(group, from)) <= tolerated) return undefined;
   return lostContact({ group, node, from });

@@ -1,6 +1,7 @@
 import type { NodeStatus, Status, Transition } from '../../crd/status.ts';
 import { nodeOf, withMemory, withStatus } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
+import { withInternal } from '../facts/internal.ts';
 import { withNodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
@@ -13,6 +14,7 @@ import { recountLosses } from '../transition/lost-writes.ts';
 import { lossByRestart, lossFound, restartRecord } from '../transition/restart-loss.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import type { PrimaryVerdict } from './decide-primary.ts';
+import { restartFirstNow } from './restart-first.ts';
 
 /** Updates status with what this pass has established: the primary, fulfilled requests, and changes that have ended. */
 export function recordVerdict(
@@ -25,9 +27,22 @@ export function recordVerdict(
     verdict.settled && verdict.current !== undefined
       ? settledStatus(group, probed, { verdict, current: nodeOf(probed, verdict.current) })
       : unsettledStatus(probed, verdict);
-  const recorded = withUnsavedRoles(withStatus(probed, status), probed.status);
+  const noted = withInternal(status, {
+    restartFirst: verdict.restartFirst ?? restartFirstNow({ ...probed, status }),
+    primaryMaxMemoryBytes: primaryLimit(probed, verdict),
+  });
+  const recorded = withUnsavedRoles(withStatus(probed, noted), probed.status);
   // A superseded change still belongs in `status.history`.
   return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
+}
+
+/** The `maxmemory` of the live primary, or else of the last one. Its successor may need it (plan/raised-limit.ts). */
+function primaryLimit(
+  { status, nodes }: GroupFacts,
+  { settled, current }: PrimaryVerdict,
+): number | undefined {
+  const view = settled ? nodes.find(({ name }) => name === current)?.primary : undefined;
+  return view === undefined ? status.internal?.primaryMaxMemoryBytes : view.maxMemoryBytes;
 }
 
 /** Forgets that the nodes in `configNotSaved` had saved their roles, since those may have been changed by hand. */

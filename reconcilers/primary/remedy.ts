@@ -4,11 +4,13 @@
  */
 
 import type { Status } from '../../crd/status.ts';
+import type { EffectOf } from '../action.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { lastingError } from '../facts/causes/failed-commands.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
+import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type RedisView, redisUnitOn } from '../facts/observation.ts';
 import { endedUnit, processEvidence } from '../facts/process-evidence.ts';
@@ -19,9 +21,21 @@ import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { worded } from '../facts/wording.ts';
 import type { Advice } from '../reasons.ts';
 
-export interface Remedy {
-  readonly kind: 'endScript' | 'makeRoom' | 'startRedis';
-  readonly node: string;
+export type Remedy =
+  | { readonly kind: 'endScript' | 'makeRoom' | 'startRedis'; readonly node: string }
+  | { readonly kind: 'fence'; readonly node: string; readonly method: 'stopRedis' }
+  | EffectOf<'applyConfig'>;
+
+/** Closes a primary that has restarted with less data while its failover waits: its writes would be given up. */
+export function closingRemedy({ name, primary }: NodeFacts): Remedy | undefined {
+  if (primary === undefined || isClosedToWrites(primary)) return undefined;
+  return {
+    kind: 'applyConfig',
+    node: name,
+    settings: closedToWrites,
+    replicationLogin: false,
+    mayPass: true,
+  };
 }
 
 /**

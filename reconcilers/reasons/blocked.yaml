@@ -165,3 +165,8 @@ reasons:
     remedy: Bring that replica back, or wait.
     advice: judgement
     repaired: { ground: transient }
+  WaitingForRestart:
+    meaning: The primary has failed while its standby was cut off, and a restart would keep writes that the standby lacks. The failover waits up to 25 s for that restart.
+    remedy: Wait. On a node without a host, start Redis unless something else does. To give the writes up now, run `understudy accept-data-of NODE`.
+    advice: judgement
+    repaired: { ground: transient }

@@ -82,6 +82,7 @@ export const catalogue = {
   "SettingRefused": {"waitsFor":"person","step":"Correct or remove the setting."},
   "RoleChangeRefused": {},
   "WaitingForReplica": {"advice":"judgement","step":"Bring that replica back, or wait."},
+  "WaitingForRestart": {"advice":"judgement","step":"Wait."},
   "UnitsWaitForPrimary": {},
   "UnitsNotProvedStopped": {"advice":"judgement","step":"Bring that host back."},
   "UnitsMisplaced": {"title":"Programs run on a node that is not the primary","step":"Find what started them there."},

@@ -1,9 +1,10 @@
-import type { Status, Transition, TransitionStep } from '../../crd/status.ts';
+import type { LastSeen, Status, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
 import { endedHistories, lastSeenAtDemotion, lastSeenOnReplicas } from '../facts/last-seen.ts';
+import { positionAcrossRestart } from '../facts/replication/restarted-position.ts';
 import { epochBeforeQuestion, epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { hasNoPosition, hasOnlyItsDisk } from '../lineage/history.ts';
@@ -46,7 +47,9 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
   // Lost writes are counted from the old primary's last position. If it has restarted, take the one from before that.
   const restarted = change.how === 'promote' && old.primary !== undefined;
   const last =
-    change.kind === 'Failover' && change.from !== change.to ? lastSeenAtDemotion(old) : old.memory.lastSeen;
+    change.kind === 'Failover' && change.from !== change.to
+      ? lastPosition(group, change)
+      : old.memory.lastSeen;
   const seen = latestObservation(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
   // A controller that started later has seen only the restarted primary, not the lost data. So fall back on
   // the position in status, and then on the position of its replicas.
@@ -71,6 +74,14 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
     ...(differences.length > 0 && { userDifferences: differences }),
     ...asRestart(group, change),
   };
+}
+
+/** The last position of a failed primary, in a form that can be compared with its successor's. */
+function lastPosition(group: GroupFacts, { from, to }: Change): LastSeen | undefined {
+  const [old, { replica }] = [nodeOf(group, from), nodeOf(group, to)];
+  const acrossRestart =
+    old.data === undefined ? replica && positionAcrossRestart(group, old, replica) : undefined;
+  return acrossRestart ?? lastSeenAtDemotion(old);
 }
 
 /** Sets `isRestart` if the recorded primary only restarted as a replica of `from`, which was never seen as primary. */

@@ -913,7 +913,7 @@ spec:
                       default: 1000000
                       minimum: 0
                     waitForReplicaSeconds:
-                      description: "With three or more nodes: how long a failover waits for an unreachable replica, which may have writes that the others lack. Absent or 0: it does not wait. Failovers that you ask for are not delayed."
+                      description: "With three or more nodes: how long a failover waits for an unreachable replica that may have writes which the others lack. Absent: 10. 0 turns the wait off. Failovers that you ask for are not delayed."
                       type: integer
                       format: int32
                       minimum: 0
@@ -5615,6 +5615,53 @@ spec:
                           type: integer
                           format: int64
                           minimum: 0
+                    restartFirst:
+                      description: The primary is restarted instead of replaced, and no standby has been in sync with it since
+                      type: object
+                      required:
+                        - node
+                        - kept
+                      properties:
+                        node:
+                          description: Name of the node
+                          type: string
+                        since:
+                          description: "When it failed. Absent: it is back, and has stayed up"
+                          type: string
+                        kept:
+                          description: The position up to which its files had its writes
+                          type: object
+                          required:
+                            - replicationId
+                            - offset
+                            - time
+                          properties:
+                            replicationId:
+                              description: Its replication ID
+                              type: string
+                            offset:
+                              description: Its replication offset
+                              type: integer
+                              format: int64
+                              minimum: 0
+                            idleFrom:
+                              description: "If it was idle: the offset at which its writes had ended"
+                              type: integer
+                              format: int64
+                              minimum: 0
+                            aofBytes:
+                              description: Size of its AOF, if it has one
+                              type: integer
+                              format: int64
+                              minimum: 0
+                            time:
+                              description: Timestamp (RFC 3339, UTC)
+                              type: string
+                    primaryMaxMemoryBytes:
+                      description: The primary's maxmemory, if it has one
+                      type: integer
+                      format: int64
+                      minimum: 0
                     sidelined:
                       description: Nodes on which a restore has left other data than the group's, until they have resynced
                       type: array
