@@ -105,8 +105,8 @@ reasons:
     remedy: Raise `maxmemory` in `spec.redis.config`.
     repaired:
       partly: raises the limit in a failover
+      left: raising it beforehand, since the host may not have more memory
       ground: choice
-      detail: the host may not have more memory
   CandidateUnproven:
     meaning: The primary left this node because of a fault, and [nothing shows it fixed](../repairs.md#after-a-move). It still takes over in a failover.
     remedy: Fix the fault in the message.

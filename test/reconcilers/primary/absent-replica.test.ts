@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
-import type { SimGroup } from '../../support/world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 
 const crash = ({ world }: SimGroup, name = 'a'): void => endProcess(world.get(name), 'crashed', world.now);
@@ -49,6 +49,22 @@ test('if the primary restarts without its data, the replica with the most is wai
   group.world.wake('c');
   await runLoop(group, 4);
   assert.deepEqual([promoted(group), group.world.writesOn('c')], ['c', [1, 2]]);
+});
+
+test('a replica that restarts from its AOF with the most data replaces a primary that is back empty', async () => {
+  const group = new SimGroup(['a', 'b', 'c']);
+  const { world } = group;
+  world.get('c').appendOnly = true;
+  assert.ok(await group.settle());
+  world.write();
+  await runLoop(group, 2);
+  world.get('b').lagging = true;
+  world.write();
+  await runLoop(group, 2);
+  for (const name of ['a', 'c']) crash(group, name);
+  for (const name of ['a', 'c']) startProcess(world.get(name), world.now);
+  await runLoop(group, 6);
+  assert.deepEqual([promoted(group), world.writesOn('c')], ['c', [1, 2]]);
 });
 
 const needless: readonly (readonly [string, (group: SimGroup) => Promise<void> | void])[] = [
