@@ -121,6 +121,13 @@ export const imposedSettings: readonly ImposedSetting[] = [
     kept: 'temporarySettings',
   },
   {
+    name: 'maxmemory',
+    when: "raised on a standby that a failover promotes, if its data needs that: to the old primary's limit, or else a quarter above the data",
+    why: 'A primary evicts keys or refuses writes at its limit',
+    kept: 'nowhere',
+    undo: 'It stays, because the earlier limit would cost data',
+  },
+  {
     name: 'spec.redis.config',
     when: 'your values',
     why: 'Every node gets the same settings',

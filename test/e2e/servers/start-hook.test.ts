@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { rm, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { CommandTrial } from '../../../controller/adapters/redis/probe/command-trial.ts';
@@ -308,6 +308,39 @@ test('take-over on a replica notes where it has branched off', async (t) => {
   assert.deepEqual((await b.probe()).journal, [
     { event: 'promotion', replicationId, offset, previousReplicationId },
   ]);
+});
+
+const fillMegabytes = "for i = 1, 600 do redis.call('set', 'big:' .. i, string.rep('x', 10000)) end";
+
+test('take-over on a replica with a lower maxmemory evicts no key, nor does its next start', async (t) => {
+  const [a, b] = await pair(t, rdb);
+  await appendFile(b.redis.configFile, '\nmaxmemory 3mb\nmaxmemory-policy allkeys-lru\n');
+  await b.redis.call('CONFIG', 'SET', 'maxmemory', '3mb');
+  await b.redis.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
+  await a.redis.call('EVAL', fillMegabytes, 0);
+  await until('the keys on the replica', async () => (await b.redis.keys()) === 610);
+  await a.redis.kill();
+  assert.match((await b.host.run(['take-over', group], { stdin: 'yes\n' })).stdout, /Raised maxmemory/);
+  await b.stop();
+  await b.start();
+  assert.equal(await b.redis.call('DBSIZE'), 610);
+});
+
+test("a start keeps a raised maxmemory only while the data does not fit into the file's", async (t) => {
+  const [a] = await pair(t, rdb);
+  const record = ['save-start', group, '1', userOf('a'), '-', '1', `${a.redis.port}`, '-'];
+  const stdin = `${marks}\n# memory 9000000000 5000000000\n\n\nsecret\n`;
+  assert.equal(verdict(await a.host.run(record, { stdin })), 'done');
+  for (const [inFile, inForce] of [
+    ['4GB', '9000000000'],
+    ['6g', '6000000000'],
+    ['0', '0'],
+  ]) {
+    await appendFile(a.redis.configFile, `\nmaxmemory ${inFile}\n`);
+    await a.stop();
+    await a.start();
+    assert.equal(await a.redis.info('maxmemory'), inForce, inFile);
+  }
 });
 
 test('the start of a replica that has already linked proves nothing about its files', async (t) => {
