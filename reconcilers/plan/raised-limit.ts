@@ -1,6 +1,6 @@
 /**
- * Raises the `maxmemory` of a standby before its promotion. A replica ignores that limit, and holds whatever its primary
- * does. As a primary it would at once evict the excess, or refuse writes.
+ * Raises the `maxmemory` of a standby before its promotion. A replica ignores that limit, and holds whatever its
+ * primary does. As a primary it would at once evict the excess, or refuse writes.
  */
 import type { ServerView } from '../facts/observation.ts';
 import { isFull, loadOf } from './settings/setting-costs.ts';

@@ -58,7 +58,9 @@ interface Loss {
   readonly lostAt: number;
 }
 
-/** Whether the node is unreachable, could be promoted once it is back, and may have confirmed writes that `to` lacks. */
+/**
+ * Whether the node is unreachable, could be promoted once it is back, and may have confirmed writes that `to` lacks.
+ */
 function mayBeAhead(group: GroupFacts, node: NodeFacts, { from, to }: Loss): boolean {
   const { status } = group;
   const { data, off, recorded } = node;

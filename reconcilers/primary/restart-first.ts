@@ -6,6 +6,7 @@ import type { RestartFirst } from '../../crd/status/failover-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenOf } from '../facts/last-seen.ts';
 import { redisUnitOn, type ServerView } from '../facts/observation.ts';
@@ -18,7 +19,7 @@ import {
 } from '../facts/replication/restarted-position.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
+import { instantOf, pastInstantOf, stamp } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
 import { heardSinceLastProbe } from '../fencing/unreplicated-writes.ts';
 import { withFields } from '../fields.ts';
@@ -45,7 +46,7 @@ interface Failure {
 export interface RestartWait {
   readonly blocked: Finding;
   readonly remedy: Remedy | undefined;
-  readonly restartFirst: RestartFirst;
+  readonly restartFirst: RestartFirst | undefined;
 }
 
 /** Returns the wait for a restart of the dead primary, or undefined if the failover need not wait for one. */
@@ -60,24 +61,35 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
   const kept = keptByRestart(group, from, to.replica);
   const loss = kept && lossByFailover(failure, to.replica, kept);
   if (kept === undefined || loss === undefined) return undefined;
-  const since = failedAt(group, from) ?? from.memory.redisDownSince ?? now;
+  const since = Math.max(failedAt(group, from) ?? from.memory.redisDownSince ?? now, resumedAt(group));
   const retryInMs = Math.min(since + restartMs - now, closedPortCountsForMs(group, from));
   if (retryInMs <= 0) return undefined;
   const remedy: Remedy | undefined =
-    analysis.fence === 'stopRedis' && analysis.reason !== Reason.PrimaryStopped
+    analysis.reason === Reason.PrimaryHung || analysis.reason === Reason.PrimaryBlocked
       ? { kind: 'fence', node: from.name, method: 'stopRedis' }
       : redisToStart(group, from, []);
   const blocked = worded({
     reason: Reason.WaitingForRestart,
-    fact: `${from.name} is down, and its files ${loss === 'proved' ? 'have' : 'may have'} writes that ${to.name} lacks.`,
-    why: `A restart would keep them, so the failover waits for one until ${stampSecond(wall, since + restartMs)} at most.`,
+    fact: `${from.name} has failed, and its files ${loss === 'proved' ? 'have' : 'may have'} writes that ${to.name} lacks.`,
+    why: `A restart would keep them, so the failover waits up to ${restartMs / 1000} s for one.`,
     more: say`To give them up and fail over now, run: ${acceptDataOf(group, to.name)}`,
     retryInMs,
   });
-  return { blocked, remedy, restartFirst: { node: from.name, since: stamp(wall, since), kept } };
+  const restartFirst = group.spec.paused ? undefined : { node: from.name, since: stamp(wall, since), kept };
+  return { blocked, remedy, restartFirst };
 }
 
-/** Whether Redis has exited or can be stopped. Nothing says when a lost machine returns, or a Redis that a person stopped. */
+/** When (ms) the last pause ended. The controller starts no Redis in a pause, so that time does not count. */
+function resumedAt(group: GroupFacts): number {
+  const paused = conditionOf(group.status, 'Paused');
+  if (group.spec.paused || paused?.status === 'True') return group.now;
+  return paused === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, paused.lastTransitionTime);
+}
+
+/**
+ * Whether Redis has exited or can be stopped. Nothing says when a lost machine returns, or a Redis that a person
+ * stopped.
+ */
 function mayRestart({ group, from, analysis }: Failure): boolean {
   if (from.off !== undefined || isStoppedByOperator(group, from)) return false;
   return analysis.fence !== 'everything' || dropsConnections(from.redis);
@@ -132,7 +144,9 @@ function lossByFailover(
 function lostLinkEarlier({ wall }: GroupFacts, from: NodeFacts, { replica, memory }: NodeFacts): boolean {
   const { lastSeen, exitedSince } = from.memory;
   if (exitedSince !== undefined && replica?.link === 'up') return true;
-  return lastSeen !== undefined && (memory.lostSyncAt ?? Infinity) <= instantOf(wall, lastSeen.time);
+  return (
+    lastSeen !== undefined && Math.floor(memory.lostSyncAt ?? Infinity) <= instantOf(wall, lastSeen.time)
+  );
 }
 
 /** When (ms) the primary failed, if status has a restart that has not succeeded yet. */

@@ -75,6 +75,17 @@ test('a hung primary with such writes is stopped and started again', async () =>
   assert.deepEqual([node, writes], ['a', 6]);
 });
 
+test('a crash during a pause gets its restart once the group is resumed', async () => {
+  const group = await cutOffGroup();
+  group.edit({ paused: true });
+  await runLoop(group, 1);
+  crash(group);
+  await runLoop(group, 40);
+  group.edit({ paused: false });
+  const { node, writes } = await recovery(group);
+  assert.deepEqual([node, writes], ['a', 6]);
+});
+
 test('without a host, the failover waits for whoever restarts Redis', async () => {
   const group = await cutOffGroup({ hasHosts: false });
   crash(group);
