@@ -50,10 +50,10 @@ start_settings() {
 }
 
 # Prints the names of the settings as alternatives of a regular expression: "databases|io-threads|". sed drops
-# empty lines, keeps the first word, and escapes special characters. Of a user line it keeps two words, "user
-# NAME", so that the users of the resync guard are not removed with it.
+# empty lines, keeps the first word, and escapes special characters. Of a user or role line it keeps two
+# words, such as "user NAME", so that other users and the roles that they need are not removed with it.
 names_in() { # SETTINGS
-  printf '%s\n' "$1" | sed -E '/^$/d; s/^(user [^ ]+|[^ ]+).*/\1/; s/[][\.*^$+?(){}|]/\\&/g' | sort -u | tr '\n' '|'
+  printf '%s\n' "$1" | sed -E '/^$/d; s/^(user [^ ]+|role [^ ]+|[^ ]+).*/\1/; s/[][\.*^$+?(){}|]/\\&/g' | sort -u | tr '\n' '|'
 }
 
 # Prints the config file without those names, the modules and the $record line. For a new volume, it prints
