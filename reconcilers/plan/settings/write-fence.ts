@@ -21,6 +21,7 @@ import { areOthersDrained } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
+import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { isWriteFenceUseful, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { hasWatchdog } from '../../fencing/lease.ts';
 import { bestEffortMissingNode } from '../../fencing/replica-contact.ts';
@@ -41,11 +42,32 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
 export function canBeReplaced(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, drained } = group;
   if (losesReplicaToResync(group, primary) || losesReplicaToMove(group, primary)) return false;
-  const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
+  const leaving = nodes.filter((node) => node.isLeaving && !isHeldForFirstAof(group, primary, node));
+  const unavailable = [...drained, ...leaving];
   return (
     !spec.paused &&
     isWriteFenceUseful(primary, spec) &&
     !areOthersDrained(spec.nodes, unavailable, primary.name)
+  );
+}
+
+/** A pod's stop hook gives up after 60 s, and the fence must be off by then. */
+const maxHoldMs = 40_000;
+
+/**
+ * A pod does not stop while its primary has the fence. It is held until the primary has saved its first AOF, which a
+ * chart upgrade begins at just that time. Otherwise a crash would lose what the primary has accepted alone.
+ */
+function isHeldForFirstAof(group: GroupFacts, primary: NodeFacts, { host, replica }: NodeFacts): boolean {
+  if (host.state !== 'none' || replica?.link !== 'up') return false;
+  // A pod that has been released may leave at any moment, so the fence does not return for it.
+  if (primary.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
+  const record = group.status.internal?.firstAofs?.find(({ node }) => node === primary.name);
+  if (record === undefined)
+    return group.spec.redis.config.appendonly === 'yes' && primary.data?.config.appendonly === 'no';
+  const { since, failures } = record;
+  return (
+    failures === undefined && (since === undefined || group.now - pastInstantOf(group, since) < maxHoldMs)
   );
 }
 
