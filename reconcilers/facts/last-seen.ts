@@ -120,8 +120,10 @@ export function lastSeenNow(
   // rejects it.
   // safeguard: waker-has-room
   const canReconnect = access.turnsAway !== true;
+  // A restart would not load an AOF that is not saved in the node's settings yet.
+  const hasFirstAof = status.internal?.firstAofs?.some((one) => one.node === node.name) === true;
   const lastSeen: LastSeen = {
-    ...toLastSeen(primary, run, { now, wall }),
+    ...toLastSeen(hasFirstAof ? withoutAof(primary) : primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes, before.lastSeen),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
@@ -130,6 +132,8 @@ export function lastSeenNow(
   };
   return { lastSeen, pace, needsWaker };
 }
+
+const withoutAof = ({ aofBytes: _unsaved, ...view }: PrimaryView): PrimaryView => view;
 
 /**
  * True if the write fence may stay dormant: the watchdog can activate it, or stop Redis if its connection is rejected.

@@ -51,7 +51,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (server.previousEndOffset !== undefined)
     return withoutPings(before, before.offset + 1 - server.previousEndOffset);
   // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no loss.
-  if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
+  if (!before.hadBacklog || server.aofBytes !== undefined) return 0;
   // A replica with a position has loaded an RDB, perhaps of a later replication ID. Offsets continue, so compare those.
   if (server.role === 'replica' && !hasNoPosition(server))
     return Math.max(withoutPings(before, before.offset - server.offset), lostByKeys(before, server));
