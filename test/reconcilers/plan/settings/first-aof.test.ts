@@ -76,6 +76,15 @@ test('both nodes keep their data if they crash during the first rewrite, and get
   assertHasAofs(group);
 });
 
+test('a primary is not expected to restart from an AOF that it is still writing', async () => {
+  const group = await asked();
+  const aofBytes = async () => (await group.situation()).memory.nodes.a?.lastSeen?.aofBytes;
+  await runSafely(group, 3);
+  assert.equal(await aofBytes(), undefined);
+  await runSafely(group, 30);
+  assert.notEqual(await aofBytes(), undefined);
+});
+
 test('an AOF that somebody has turned off is not loaded again before it is rewritten', async () => {
   const group = await asked();
   await runSafely(group, 30);
