@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ScenarioEvent } from './scenario.ts';
-import { type Setup, shippedSetups } from './setups.ts';
+import { installationOf, type Setup, shippedSetups } from './setups.ts';
 import { type RunResult, Simulation } from './simulation.ts';
 
 async function play(setup: Setup, events: readonly ScenarioEvent[]): Promise<RunResult> {
@@ -11,6 +11,11 @@ async function play(setup: Setup, events: readonly ScenarioEvent[]): Promise<Run
   assert.equal(result.verdict, 'ok', [...result.recent, result.why].join('\n'));
   return result;
 }
+
+test('every shipped set-up asks for an AOF', () => {
+  for (const setup of shippedSetups)
+    assert.equal(installationOf(setup).spec.redis.config.appendonly, 'yes', setup);
+});
 
 for (const setup of shippedSetups)
   test(`${setup} needs no excuse to start, to replace a primary that shuts down, and to take it back`, async () => {
