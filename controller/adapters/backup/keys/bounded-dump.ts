@@ -1,9 +1,9 @@
 import type { BulkCommand, BulkReply } from '../../../ports/direct-client.ts';
 
 /** Redis answers nobody while it serializes or loads a value. A key with this much memory takes it about 0.1 s. */
-export const maxKeyBytes = 33_554_432;
+export const maxKeyBytes = 32_000_000;
 /** One request reads no further key once its keys have this much memory. */
-const requestBytes = 4_194_304;
+const requestBytes = 4_000_000;
 
 /** Takes the place of a payload: the key exists, but is too large to read, or its size is unknown. */
 export const unread = Symbol('unread');

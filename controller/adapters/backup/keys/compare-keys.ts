@@ -1,11 +1,10 @@
 import { isUtf8 } from 'node:buffer';
-import { Readable } from 'node:stream';
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
 import { fromPayload, isSameLargeValue, isSameValue, sliceBytes } from '../rdb/stored-value.ts';
 import { type Dump, isRefusal, unread } from './bounded-dump.ts';
-import { type KeySelection, usingKeySource } from './key-source.ts';
+import { type KeySelection, readingAhead, usingKeySource } from './key-source.ts';
 import { type LivePrimary, relativeSlackMs } from './live-primary.ts';
 
 export interface Comparison {
@@ -81,8 +80,7 @@ async function* withLiveValues(
   batches: AsyncIterable<readonly Entry[]>,
   primary: LivePrimary,
 ): AsyncGenerator<readonly [readonly Entry[], readonly Dump[]]> {
-  // The stream parses the next batch while the primary works on this one.
-  for await (const batch of Readable.from(batches, { highWaterMark: 1 })) yield* primary.dumps(batch);
+  for await (const batch of readingAhead(batches)) yield* primary.dumps(batch);
 }
 
 async function findOtherExpiries(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {

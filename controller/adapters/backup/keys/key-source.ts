@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Copy } from '../find-copy.ts';
 import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
@@ -83,6 +84,22 @@ export async function* batchesOf(
     onRead?.(position);
   }
   if (batch.length > 0) yield batch;
+}
+
+/** Parses the next batch while the primary works on the current one. */
+export async function* readingAhead<T>(batches: AsyncIterable<T>): AsyncGenerator<T> {
+  const iterator = batches[Symbol.asyncIterator]();
+  let next = iterator.next();
+  try {
+    for (let current = await next; current.done !== true; current = await next) {
+      // The caller first gets to send its request.
+      next = setImmediate().then(() => iterator.next());
+      next.catch(() => undefined);
+      yield current.value;
+    }
+  } finally {
+    await iterator.return?.();
+  }
 }
 
 async function* fromServer(

@@ -7,7 +7,7 @@ import { backupFailure } from '../failures.ts';
 import type { Entry } from '../rdb/read-rdb.ts';
 import { toPayload } from '../rdb/stored-value.ts';
 import { maxKeyBytes } from './bounded-dump.ts';
-import { type KeySelection, type KeySource, usingKeySource } from './key-source.ts';
+import { type KeySelection, type KeySource, readingAhead, usingKeySource } from './key-source.ts';
 import type { LivePrimary } from './live-primary.ts';
 import { replaceKey, slowToFree } from './replace-key.ts';
 import { isRestoredInParts, restoreInParts } from './restore-in-parts.ts';
@@ -50,7 +50,7 @@ export async function restoreKeys(
       total = await precheck(restore, source);
       if (total === 0) return;
       selection.progress.step(`copying its keys to ${primary.name}`);
-      for await (const batch of source()) await restoreBatch(restore, batch);
+      for await (const batch of readingAhead(source())) await restoreBatch(restore, batch);
       await guard?.requireRoom(0);
     });
     return counts;

@@ -84,11 +84,18 @@ test('a primary that dies during a restore is reported with counts', async (t) =
   await stage.backUp();
   await a.call('FLUSHALL');
   const whole = await stage.latest();
+  let reads = 0;
   async function* open(): AsyncGenerator<Buffer> {
-    let isAlive = true;
-    for await (const chunk of inBlocks(whole.open(), 8_192)) {
-      isAlive &&= (await a.keys()) === 0;
-      if (!isAlive) await a.kill();
+    reads += 1;
+    // The first read only checks the backup. Half of the second one holds one batch.
+    let bytesToKill = reads === 1 ? Number.POSITIVE_INFINITY : whole.rdbBytes / 2;
+    for await (const chunk of inBlocks(whole.open(), 1_024)) {
+      bytesToKill -= chunk.length;
+      if (bytesToKill < 0) {
+        await until('the first batch', async () => (await a.keys()) === 1_000);
+        await a.kill();
+        bytesToKill = Number.POSITIVE_INFINITY;
+      }
       yield chunk;
     }
   }
