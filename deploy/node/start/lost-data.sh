@@ -12,7 +12,8 @@
 #   $history        the replication ID from before a clean stop, or nothing
 #   $is_aof_intact  yes if Redis has loaded the AOF that its last process left, without a reboot in between
 #   $sightings      how many checks in a row have found a controller connected
-# Sets: $peer_wait, and its locals $give_up_at (the uptime at which the wait ends) and $reported_wait.
+# Sets: $peer_wait, and two more of those locals: $give_up_at (the uptime at which the wait ends) and
+#   $reported_wait.
 # Borrows: `field NAME` (readmission.sh) and setting (redis-client.sh) set $value. time_until (clock.sh) sets
 #   $left, and uptime_now and hundredths set $up and $hundredths.
 
@@ -90,7 +91,8 @@ is_cache() {
 # Prints "more" if the peer evidently has writes that this Redis lacks, "less" if it has none, or "unknown".
 compare_peer() { # PEER_INFO OWN_INFO
   local info="$2" value loaded_id loaded_end lead
-  field master_replid2 && loaded_id=$value && field second_repl_offset && loaded_end=$value || { echo unknown; return; }
+  { field master_replid2 && loaded_id=$value && field second_repl_offset; } || { echo unknown; return; }
+  loaded_end=$value
   info=$1
   { field loading && [ "$value" = 0 ]; } || { echo unknown; return; }
   if field master_replid && [ "$value" = "$loaded_id" ] && field slave_repl_offset; then

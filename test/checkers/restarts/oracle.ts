@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { type Case, isPromotedByHand, type Role, roles } from './cases.ts';
+import { type Case, filesOf, isPromotedByHand, type Role, roles } from './cases.ts';
 import { type Data, heldBy, type Write } from './writes.ts';
 
 export interface ProgramStart {
@@ -101,6 +101,8 @@ const rules = {
     const { case: one, survived, snapshots, writes } = evidence;
     const data = served(evidence);
     if (data === undefined || one.persistence !== 'aof' || isPromotedByHand(one)) return undefined;
+    // Local hosts start a primary open. Once it has new writes, each node has some that the other lacks.
+    if (one.client === 'writing' && filesOf(one, 'primary') !== 'current') return undefined;
     const kept = onlyIn(snapshots.map((snapshot) => snapshot.data), [data], writes);
     const passedOver = onlyIn(Object.values(survived), [data], writes).filter((write) => kept.includes(write));
     return passedOver.length === 0 ? undefined : `${described(passedOver)} survived, but only in a snapshot`;
