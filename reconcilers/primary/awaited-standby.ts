@@ -88,7 +88,6 @@ function verdictAtRestart(
   const [last] = endedHistories(group, name);
   const seen = last ?? lastSeenOnRecord(group.status, name);
   if (seen === undefined) return 'unknown';
-  if (data.aofBytes === 0 && data.keys === 0 && seen.keys !== 0) return 'lacksWrites';
   const { kind, by } = verdictOn(ledgerOf(group), data, seen);
   if (kind === 'lacksWrites') {
     // Clients may have deleted most keys since that probe, as in a queue. The AOF has then grown.
@@ -96,6 +95,9 @@ function verdictAtRestart(
     return by !== 'history' && hasGrown ? 'unknown' : kind;
   }
   if (hasSavedAll(group, name)) return 'whole';
+  // Status may be from before the first write, so it cannot vouch for a primary that has loaded nothing.
+  const hasLoadedNothing = data.keys === 0 && (data.aofBytes ?? 0) === 0;
+  if (last === undefined && kind === 'unknown' && hasLoadedNothing) return 'lacksWrites';
   if (last !== undefined || kind === 'unknown') return kind;
   // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire stream.
   const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };

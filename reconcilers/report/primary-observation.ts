@@ -66,15 +66,15 @@ const minIntervalMs = 1_000;
 const maxIntervalMs = 3_600_000;
 
 /**
- * True if the primary's position alone justifies a status write. It does while no replica is in sync, when an
- * empty primary gets keys, and after each rewrite of an AOF. A power cut is judged by these values.
+ * True if the primary's position alone justifies a status write. It does while no replica is in sync, and
+ * after each rewrite of an AOF. A power cut is judged by these values.
  */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
   if (known === undefined || seen === undefined) return false;
   const ageMs = instantOf(wall, seen.time) - instantOf(wall, known.time);
-  if (areSizesOutdated(known, seen, ageMs) || (known.keys === 0 && (seen.keys ?? 0) > 0)) return true;
+  if (areSizesOutdated(known, seen, ageMs)) return true;
   if (known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;

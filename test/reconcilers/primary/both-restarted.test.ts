@@ -96,6 +96,15 @@ test('a primary that restarts as a replica of itself waits for a standby, whose 
   assert.equal(nextWith({ state: 'refused' }), 'PrimaryUnverified');
 });
 
+test('a primary that has loaded nothing awaits its standby, even if status is from before the first write', () => {
+  const empty = { replicationId: 'id-1', offset: 0, keys: 0, aofBytes: 0, time: ago(86_400) };
+  const ct100 = asPrimary({ ...loaded('id-2', 0), keys: 0 });
+  const nodes = { ct100, ct101: { redis: { state: 'refused' }, recorded: { inSync: true } } as const };
+  const before = groupOf({ status: { ...status, primaryLastSeen: empty }, nodes });
+  const { blocked } = decidePrimary(withMemory(before, noteProbe(before)));
+  assert.match(blocked?.step ?? '', /^If ct101 will not return, .*accept-data-of ct100$/);
+});
+
 test('a pod that has stopped cleanly waits for no standby', () => {
   const cleanStop = { node: 'ct100', replicationId: 'id-1', offset: 5_000 };
   const nodes = {

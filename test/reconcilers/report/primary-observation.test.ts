@@ -85,9 +85,9 @@ test('status is written once when the size of the AOF becomes known, and not for
 });
 
 test('the rewrite of either AOF is written to status, and their growth is not', () => {
-  const statusWith = (offset: number, aofBytes: number, replicaBytes: number, keys = 10) => {
+  const statusWith = (offset: number, aofBytes: number, replicaBytes: number) => {
     const file = { node: 'ct101', runId: 'run', offset, aofBytes: replicaBytes, aofBaseBytes: 0 };
-    const seen = { replicationId: 'id-1', offset, keys, aofBytes, replicaFiles: [file], time: ago(0) };
+    const seen = { replicationId: 'id-1', offset, aofBytes, replicaFiles: [file], time: ago(0) };
     return { primaryLastSeen: seen };
   };
   const { wall } = groupOf({});
@@ -95,5 +95,4 @@ test('the rewrite of either AOF is written to status, and their growth is not', 
     isObservationDue(statusWith(1_000, 5_000, 3_000), statusWith(9_900, aofBytes, replicaBytes), wall);
   assert.deepEqual([isDue(13_000, 11_000), isDue(13_000, 11_023)], [false, false]);
   assert.deepEqual([isDue(4_000, 11_000), isDue(6_000, 11_000), isDue(13_000, 4_000)], [true, true, true]);
-  assert.equal(isObservationDue(statusWith(0, 0, 0, 0), statusWith(50, 50, 50, 1), wall), true);
 });
