@@ -58,10 +58,10 @@ function secondsFor({ now }: GroupFacts, { redis, memory }: NodeFacts): number {
   return hasStayedUp ? waitSeconds.refused : waitSeconds.unreachable;
 }
 
-/** True if the node does not answer, and may have newer data than the restarted primary. */
+/** True if the node does not answer or is about to stop, and may have newer data than the restarted primary. */
 function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, recorded, memory } = node;
-  if (data !== undefined) return false;
+  if (data !== undefined && !node.isLeaving) return false;
   if (recorded?.inSync === true || group.status.transition?.to === node.name) return true;
   if (recorded?.inSync === undefined) return false;
   // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
