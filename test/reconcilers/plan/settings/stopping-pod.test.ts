@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { fenceSetting, fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
 import { runLoop } from '../../../support/world/sim-steps.ts';
 
@@ -60,4 +61,26 @@ test('a slow first AOF releases the pod before its stop hook gives up, so that n
   assert.equal(group.isFenced, true);
   await runLoop(group, 20);
   assert.equal(group.isFenced, false);
+});
+
+test('a primary that crashes meanwhile waits for the stopping pod, which has its writes', async () => {
+  const group = await upgraded(10);
+  const { world } = group;
+  const [primary, standby] = [world.get('a'), world.get('b')];
+  primary.snapshot = primary.data;
+  await runLoop(group, 4, { afterPass: () => world.write() });
+  await runLoop(group, 1);
+  endProcess(primary, 'crashed', world.now);
+  await runLoop(group, 1);
+  primary.savedRole = { role: 'replica', of: 'a' };
+  startProcess(primary, world.now);
+  await runLoop(group, 3);
+  endProcess(standby, 'stopped', world.now);
+  group.stopping = undefined;
+  await runLoop(group, 20);
+  startProcess(standby, world.now);
+  await runLoop(group, 90);
+  assert.ok(world.acknowledged.size > 0);
+  assert.deepEqual(world.writesOn(group.status.currentPrimary ?? ''), [...world.acknowledged]);
+  assert.equal(group.condition('Ready')?.status, 'True');
 });
