@@ -7,6 +7,7 @@ const restartFirstSchema = z
   .strictObject({
     node: z.string().describe('Name of the node'),
     since: utcTime.optional().describe('When it failed. Absent: it is back, and has stayed up'),
+    standby: z.string().optional().describe('The node that was eligible to take over then'),
     kept: lastSeenSchema
       .pick({ replicationId: true, offset: true, idleFrom: true, aofBytes: true, time: true })
       .describe('The position up to which its files had its writes'),

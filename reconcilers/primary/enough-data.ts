@@ -1,8 +1,10 @@
 import type { Check } from '../checklist.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOf, pastOf } from '../facts/last-seen.ts';
+import { maxProbeGapMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { positionAcrossRestart, restartOnRecord } from '../facts/replication/restarted-position.ts';
+import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
@@ -118,13 +120,26 @@ export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted
   if (accepted || name === from.name || from.data !== undefined) return undefined;
   // Add `waitForReplicaSeconds` if it is set, or a long wait would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
-  // Failed starts hide when the primary exited. Status has the probe before that, also for a new controller.
-  const probedAt = restartOnRecord(group, from)?.kept.time;
-  if (probedAt !== undefined && group.now - pastInstantOf(group, probedAt) <= tolerated) return undefined;
+  if (awaitsRestart(group, node, from, tolerated)) return undefined;
   // safeguard: unreplicated-time
   if (unreplicatedMs(node, from, group, writesEndByLinks(group, from)) <= tolerated) return undefined;
   return lostContact({ group, node, from });
 };
+
+/**
+ * True if the failover to `node` has only been put off for a restart of `from`, which has accepted no unseen writes for
+ * longer than `limitMs`. Failed starts hide when Redis exited, so the usual estimate would grow during that wait.
+ */
+function awaitsRestart(group: GroupFacts, node: NodeFacts, from: NodeFacts, limitMs: number): boolean {
+  const { kept, since, standby } = restartOnRecord(group, from) ?? {};
+  const ageMs = (time: string | undefined): number =>
+    time === undefined ? Number.POSITIVE_INFINITY : group.now - pastInstantOf(group, time);
+  if (ageMs(kept?.time) <= limitMs) return true;
+  // The last probe is older, but this controller found the node eligible, and has seen Redis down ever since.
+  const { redisDownSince = group.now } = from.memory;
+  const hasWatched = observedMs(group, redisDownSince) + maxProbeGapMs >= ageMs(since);
+  return standby === node.name && hasWatched && ageMs(since) <= limitMs;
+}
 
 /** Rejects a replica emptied by a failed full resync: it flushes before it loads, but keeps its old replication ID. */
 export const wasNotEmptied: Check<Candidacy> = (candidacy) => {

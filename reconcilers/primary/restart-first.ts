@@ -75,7 +75,9 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
     more: say`To give them up and fail over now, run: ${acceptDataOf(group, to.name)}`,
     retryInMs,
   });
-  const restartFirst = group.spec.paused ? undefined : { node: from.name, since: stamp(wall, since), kept };
+  const restartFirst = group.spec.paused
+    ? undefined
+    : { node: from.name, since: stamp(wall, since), standby: to.name, kept };
   return { blocked, remedy, restartFirst };
 }
 

@@ -5628,6 +5628,9 @@ spec:
                         since:
                           description: "When it failed. Absent: it is back, and has stayed up"
                           type: string
+                        standby:
+                          description: The node that was eligible to take over then
+                          type: string
                         kept:
                           description: The position up to which its files had its writes
                           type: object

@@ -161,6 +161,23 @@ for (const [what, options, trouble] of failures)
     assert.deepEqual([node, seconds >= 24 && seconds < 30], ['b', true], `after ${seconds} s`);
   });
 
+const absences: readonly (readonly [string, triesSeconds: number, awaySeconds: number])[] = [
+  ['long after the crash', 0, 300],
+  ['after the first failed starts', 3, 28],
+];
+
+for (const [when, triesSeconds, awaySeconds] of absences)
+  test(`failed starts do not disqualify the standby if a controller comes ${when}`, async () => {
+    const group = await cutOffGroup();
+    group.world.get('a').loadMs = 600_000;
+    crash(group);
+    await runLoop(group, triesSeconds, { afterPass: () => crash(group) });
+    group.restart();
+    group.world.advance(awaySeconds * 1000);
+    const { node } = await recovery(group, () => crash(group));
+    assert.equal(node, 'b');
+  });
+
 for (const upSeconds of [2, 40])
   test(`the standby still takes over if the restarted primary fails for good after ${upSeconds} s`, async () => {
     const group = await cutOffGroup({ hasHosts: false });
