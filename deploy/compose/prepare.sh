@@ -18,6 +18,7 @@ store_password() {
   stored=$(cat /password/redis 2>/dev/null || :)
   password=${REDIS_PASSWORD:-${stored:-$(password_in_use)}}
   [ -n "$password" ] || password=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
+  : "${password:?could not be generated. Set REDIS_PASSWORD in .env.}"
   if [ "$password" != "$stored" ]; then
     # Redis and the controller are different users. No other container mounts this volume.
     (umask 022 && printf '%s\n' "$password" >/password/next)
@@ -31,10 +32,10 @@ store_password() {
 
 # Whether a server keeps its data in snapshots only. One without any persistence is a cache.
 has_snapshots_only() { # FOLDER
-  if [ -s "$1/redis.conf" ]; then
-    ! grep -qx -e 'appendonly yes' -e 'save ""' "$1/redis.conf"
-  else
+  if [ ! -s "$1/redis.conf" ]; then
     [ -e "$1/dump.rdb" ]
+  elif grep -qx -e 'appendonly yes' -e 'save ""' "$1/redis.conf"; then
+    return 1
   fi
 }
 

@@ -13,6 +13,8 @@ copy_groups() {
   fi
 }
 
-export REDIS_PASSWORD="${REDIS_PASSWORD:-$(cat /password/redis)}"
+# Without the file, Docker starts the container again until the permissions service has written it.
+REDIS_PASSWORD=${REDIS_PASSWORD:-$(cat /password/redis)} || exit
+export REDIS_PASSWORD
 [ "${1:-}" != run ] || copy_groups
 exec /usr/local/bin/understudy "$@"
