@@ -103,8 +103,14 @@ const rules = {
     if (data === undefined || one.persistence !== 'aof' || isPromotedByHand(one)) return undefined;
     // Local hosts start a primary open. Once it has new writes, each node has some that the other lacks.
     if (one.client === 'writing' && filesOf(one, 'primary') !== 'current') return undefined;
-    const kept = onlyIn(snapshots.map((snapshot) => snapshot.data), [data], writes);
-    const passedOver = onlyIn(Object.values(survived), [data], writes).filter((write) => kept.includes(write));
+    const kept = onlyIn(
+      snapshots.map((snapshot) => snapshot.data),
+      [data],
+      writes,
+    );
+    const passedOver = onlyIn(Object.values(survived), [data], writes).filter((write) =>
+      kept.includes(write),
+    );
     return passedOver.length === 0 ? undefined : `${described(passedOver)} survived, but only in a snapshot`;
   },
 
