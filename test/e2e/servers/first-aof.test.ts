@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
+import { attempt } from '../../../crd/attempt.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RealGroup } from './real-group.ts';
 
@@ -45,27 +45,25 @@ test('a node that is promoted and killed during its first rewrite restarts from 
   await untilSaved(group);
 });
 
+/** As the kernel does when memory runs out. */
+async function killRewrite({ pid }: RedisServer): Promise<void> {
+  const children = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8');
+  for (const child of children.match(/\d+/g) ?? []) attempt(() => process.kill(Number(child), 'SIGKILL'));
+}
+
 test('a primary whose first AOF fails goes on without it, and gets it once the cause is gone', async (t) => {
   const group = await withSnapshots(t);
   const { a } = group;
-  await a.call('CONFIG', 'SET', 'rdb-key-save-delay', 10_000);
+  await a.call('CONFIG', 'SET', 'rdb-key-save-delay', 1_000_000);
   group.writeGroup(spec);
-  await group.until('the rewrite', async () => (await a.info('aof_rewrite_in_progress')) === '1');
-  // Redis cannot rename its new file to that of a folder.
-  const blockers = ['appendonly.aof', 'appendonlydir/appendonly.aof.manifest'].map((name) =>
-    join(a.directory, name),
-  );
-  for (const blocker of blockers) {
-    await rm(blocker, { force: true });
-    await mkdir(blocker, { recursive: true });
-  }
-  await group.until('the finding', ({ findings }) =>
-    findings?.some(({ subject }) => subject === 'a/appendonly'),
-  );
+  await group.until('the finding', async ({ findings }) => {
+    await killRewrite(a);
+    return findings?.some(({ subject }) => subject === 'a/appendonly');
+  });
   assert.equal(await a.info('aof_enabled'), '0');
   assert.equal(await isSaved(a), false);
   await a.fill(1, { prefix: 'later' });
 
-  for (const blocker of blockers) await rm(blocker, { recursive: true });
+  await a.call('CONFIG', 'SET', 'rdb-key-save-delay', 0);
   await untilSaved(group);
 });
