@@ -31,8 +31,11 @@ const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>
 export async function connectedClients(nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> {
   const programs = await programsByAddress(nodes);
   const found = await clientsOf(nodes, async (client) => {
-    const list = String(await client.callBuffer('CLIENT', 'LIST'));
-    return list.trim().split('\n').map(fieldsOf);
+    const { id: ownId } = fieldsOf(String(await client.callBuffer('CLIENT', 'INFO')));
+    const lines = String(await client.callBuffer('CLIENT', 'LIST'))
+      .trim()
+      .split('\n');
+    return lines.map(fieldsOf).filter(({ id }) => id !== ownId);
   });
   return found.map((client) => {
     const program = programs.get(client.address);

@@ -45,7 +45,7 @@ test('rotate-password sets a first password, which holds in a switchover and aft
   t.after(() => program.disconnect());
   await program.client('SETNAME', 'shop');
   const refusal = await stage.command('rotate-password');
-  assert.match(refusal.err, /Refused: these are connected without a password.*shop on /s);
+  assert.match(refusal.err, /connected without a password.*:\n {2}shop on \S+, connected to a\nTo give/);
   assert.ok(await isOpen(stage.a));
 
   const resyncs = await stage.a.info('sync_full');
