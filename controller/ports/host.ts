@@ -43,6 +43,8 @@ export interface StartRecord {
   readonly minReplicas: number;
   readonly hasPassword: boolean;
   readonly peers: readonly (Endpoint & { readonly name: string })[];
+  /** A `maxmemory` that the spec does not set. The hook keeps it if the config file's is too low for the data. */
+  readonly memory?: { readonly limitBytes: number; readonly usedBytes: number };
   /** Lines of a config file, with the managed settings and password hashes. Asks Redis. */
   readonly directives: () => Promise<Reply<readonly string[]>>;
 }

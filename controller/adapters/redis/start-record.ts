@@ -27,7 +27,9 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
   const mark = server.membership?.markOf(server.name);
   const withoutAof = server.awaitsFirstAof?.() === true && isAofUnfinished(view);
   const saved = withoutAof ? { ...view, config: { ...view.config, ...aofOff } } : view;
+  const memory = memoryOf(spec, view);
   return {
+    ...(memory && { memory }),
     ...(view.guard?.isOn === true && { user: guardUser(server.name), ...(mark && { mark }) }),
     ...(view.role === 'replica' && { replicaOf: view.of }),
     minReplicas: view.role === 'primary' ? configuredReplicas(view) : 0,
@@ -61,13 +63,14 @@ async function directivesOf(
     const mark = membership?.markOf(name);
     return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];
   });
+  const memory = memoryOf(spec, view);
   const passwordLine = password?.directive(users, reply.value[1]);
   return {
     kind: 'done',
     value: [
       `# ${view.configFile ?? ''}`,
       ...groupIdLines,
-      ...memoryLines(spec, view),
+      ...(memory === undefined ? [] : [`# memory ${memory.limitBytes} ${memory.usedBytes}`]),
       ...settings,
       ...enabledGuardUsers,
       ...(passwordLine === undefined ? [] : [passwordLine]),
@@ -75,11 +78,11 @@ async function directivesOf(
   };
 }
 
-/** A limit that the spec does not set stays the config file's, unless the hook finds that too low for the data. */
-function memoryLines(spec: FailoverGroupSpec, view: ServerView): string[] {
+function memoryOf(spec: FailoverGroupSpec, view: ServerView): StartRecord['memory'] {
   const { limitBytes, usedBytes } = loadOf(view, undefined);
-  const isInSpec = Object.hasOwn(spec.redis.config, 'maxmemory');
-  return isInSpec || limitBytes === 0 ? [] : [`# memory ${limitBytes} ${usedBytes}`];
+  return limitBytes === 0 || Object.hasOwn(spec.redis.config, 'maxmemory')
+    ? undefined
+    : { limitBytes, usedBytes };
 }
 
 /** Settings whose value is several arguments in a file, and how many Redis 6.2 accepts in one line. */

@@ -22,6 +22,13 @@ function lineOf({ user = '-', replicaOf, minReplicas, peers }: StartRecord, port
   return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, peerList || '-'].join(' ');
 }
 
+/** Memory use changes with every probe, so only a growth by 5 % and a megabyte is worth a new record. */
+function hasOutgrown(memory: StartRecord['memory'], stored: StartRecord['memory']): boolean {
+  if (memory === undefined || stored === undefined) return memory !== stored;
+  const growth = memory.usedBytes - stored.usedBytes;
+  return memory.limitBytes !== stored.limitBytes || growth > Math.max(stored.usedBytes / 20, 1e6);
+}
+
 /** Sends a host its start record: the role and settings that its start hook applies whenever Redis starts. */
 export class StartRecorder implements StartHook {
   readonly #access: RedisAccess;
@@ -33,6 +40,7 @@ export class StartRecorder implements StartHook {
   #lineOnHost: string | undefined;
   /** Whether this controller has stored a record. It must do so once: probes omit the settings and passwords. */
   #isStoredByUs = false;
+  #storedMemory: StartRecord['memory'];
   #failedAt = Number.NEGATIVE_INFINITY;
   #sending: Promise<Outcome> | undefined;
 
@@ -71,7 +79,8 @@ export class StartRecorder implements StartHook {
     // `closedAtStart` is a temporary `min-replicas-to-write` that the host does not store, so the lines would
     // never match.
     if (this.#isStoredByUs && fenceNamed(record.minReplicas) === 'closedAtStart') return;
-    if (!this.#isStoredByUs || lineOf(record, this.#access.redisPort) !== this.#lineOnHost)
+    const isLineCurrent = lineOf(record, this.#access.redisPort) === this.#lineOnHost;
+    if (!this.#isStoredByUs || !isLineCurrent || hasOutgrown(record.memory, this.#storedMemory))
       await this.save(record, epoch);
   }
 
@@ -85,7 +94,7 @@ export class StartRecorder implements StartHook {
       this.#failedAt = performance.now();
       return reply;
     }
-    [this.#lineOnHost, this.#isStoredByUs] = [line, true];
+    [this.#lineOnHost, this.#isStoredByUs, this.#storedMemory] = [line, true, record.memory];
     return { kind: 'done' };
   }
 }

@@ -208,6 +208,20 @@ test('a record goes over SSH once for its credentials, and then only if the host
   assert.deepEqual(await sends('none', unguarded), []);
 });
 
+test('a record is sent again when maxmemory is changed by hand, and when the data has grown', async () => {
+  const { sent, recorder } = recording();
+  const sends = async (limitMb: number, usedMb: number): Promise<number> => {
+    recorder.noteProbe({ startRecord: line });
+    await recorder.keepCurrent(
+      { ...record, memory: { limitBytes: limitMb * 1e6, usedBytes: usedMb * 1e6 } },
+      7,
+    );
+    return sent.splice(0).length;
+  };
+  assert.deepEqual([await sends(100, 50), await sends(100, 51), await sends(100, 40)], [1, 0, 0]);
+  assert.deepEqual([await sends(200, 50), await sends(200, 120), await sends(200, 121)], [1, 1, 0]);
+});
+
 test('only a host that has said that it has no hook leaves the saving to its config file', async () => {
   const { sent, recorder } = recording();
   assert.match(JSON.stringify(await recorder.save(record, 7)), /does not answer/);

@@ -54,7 +54,11 @@ export class LocalStartRecord {
   }
 
   /** Writes the record if it has changed; `unit` is not called otherwise. Never rejects: the next call retries. */
-  store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
+  store(
+    { memory: _unused, ...record }: StartRecord,
+    epoch: number,
+    unit: () => HookedUnit | undefined,
+  ): Promise<void> {
     const text = JSON.stringify([record, epoch]);
     if (text === this.#storedJson) return this.#writing;
     this.#storedJson = text;
