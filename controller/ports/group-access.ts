@@ -101,6 +101,8 @@ export interface GroupAccess {
   request(annotation: string, edit: (value: string) => string): Promise<void>;
   /** Rejects with NotSupported if a command cannot change this secret. */
   writableSecret(source: SecretSource): Promise<WritableSecret>;
+  /** Returns a new secret whose `write` also names it in the spec. Absent or undefined: a command cannot do that. */
+  readonly firstPassword?: () => Promise<WritableSecret | undefined>;
   /** False only if it is known that no controller would act on a request. */
   isControllerRunning(): Promise<boolean>;
   /** Whether the controller holds its lock but does not answer. Absent where it has a lease, which expires. */

@@ -29,6 +29,7 @@ import type {
 import { fileAdvice, gitAdvice } from '../../../serve/render/controller-advice.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
 import { editGroupFile } from './edit-group-file.ts';
+import { firstPasswordFile } from './first-password-file.ts';
 import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-document.ts';
 import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
@@ -37,7 +38,7 @@ import { writableFile } from './writable-file.ts';
 export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { path, file, folder, group } = await readGroup(choice);
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
-  return {
+  const access: GroupAccess = {
     ...(await baseAccess(file, path, group.metadata.name)),
     ...((await followsGit(group, file, choice.stateDir)) && { controllerAdvice: gitAdvice(path) }),
     group,
@@ -52,9 +53,11 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },
     writableSecret: (source) => writableFile(source, folder),
+    firstPassword: () => firstPasswordFile(access),
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
     close: () => secrets.close(),
   };
+  return access;
 }
 
 /**

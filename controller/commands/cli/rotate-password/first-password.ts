@@ -5,7 +5,6 @@ import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { firstPasswordFile } from '../../access/file/first-password-file.ts';
 import { usingNodes } from '../../operations/connect-nodes.ts';
 import { connectedClients } from '../../operations/redis-clients.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
@@ -26,7 +25,7 @@ export async function setFirstPassword(
 ): Promise<CommandOutcome> {
   const obstacle = await whyNotSet(target);
   if (obstacle !== undefined) throw new UnderstudyError('EditFailed', `Nothing was changed. ${obstacle}`);
-  const secret = await firstPasswordFile(target);
+  const secret = await target.firstPassword?.();
   if (secret === undefined) throw new UnderstudyError('NotSupported', stepsByHand);
   const former = (await usingNodes(target, connectedClients)).filter(({ user }) => user === 'default');
   if (former.length > 0 && yes !== true) {
