@@ -14,6 +14,3 @@ export const [latestRelease] = packagedReleases;
 
 /** 0.3.0. Its Redis chart has the fewest values, which `helm upgrade --reuse-values` keeps in force. */
 export const firstRedisChart = '11bb65b6';
-
-/** 0.7.0. Its containers read the group file of the clone, also after a `git pull`. */
-export const firstComposeFile = '87a81891';

@@ -114,6 +114,10 @@ test('no claim is to be deleted while there is no primary', async () => {
 
 test('the claim is kept when the primary has opened empty meanwhile, also by the next leader', async () => {
   const { group, first, place, steps, finding, changeLeader, loseStandby } = await pods();
+  // Only a cache opens empty by itself.
+  for (const { config, savedConfig } of group.world.servers.values())
+    for (const settings of [config, savedConfig]) Object.assign(settings, { save: '', appendonly: 'no' });
+  await runLoop(group, 2);
   loseStandby();
   await runLoop(group, 70);
   endProcess(group.world.get(first), 'crashed', group.world.now);

@@ -189,6 +189,7 @@ async function run(group: SimGroup, forMs: number): Promise<void> {
 
 test('a new controller does not wait for a lease that proves nothing: it fences at once', async () => {
   const group = await fenced(['a', 'b', 'c']);
+  group.edit({ failover: { ...group.spec.failover, waitForReplicaSeconds: 0 } });
   group.restart();
   // c may be the replica of a on the far side of the same cut, and keep it going.
   for (const name of ['a', 'c']) isolate(group.world, name, true);

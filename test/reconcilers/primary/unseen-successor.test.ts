@@ -19,6 +19,11 @@ async function groupWithWatchdog(names = ['a', 'b']): Promise<SimGroup> {
   return group;
 }
 
+/** A primary that restarts with less data waits for its standby for that reason alone. */
+function saveOn({ world }: SimGroup, node: string): void {
+  world.get(node).snapshot = world.get(node).data;
+}
+
 const writable = ({ world }: SimGroup): string[] =>
   [...world.servers.values()].filter((server) => takesWrites(server, world.now)).map(({ name }) => name);
 
@@ -71,6 +76,7 @@ test('the wait for a successor that turns the controller away ends with its stop
 test('a controller whose promotion was refused does not wait for a target that turns it away', async () => {
   const group = await groupWithWatchdog();
   const { world } = group;
+  saveOn(group, 'a');
   world.refuseRoles.add('b');
   endProcess(world.get('a'), 'crashed', world.now);
   await runLoop(group, 30);
@@ -181,6 +187,7 @@ test('a timeout of a successor that turned the controller away does not open the
 test('an unknown outcome of the fence is no reason to wait for a target that was never promoted', async () => {
   const group = await groupWithWatchdog();
   const { world } = group;
+  saveOn(group, 'a');
   world.hang('a');
   group.meddling.unknowns.push(...Array(9).fill({ node: 'a', applied: true }));
   for (let pass = 0; pass < 60 && group.status.transition === undefined; pass += 1) {
