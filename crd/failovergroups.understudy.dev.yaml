@@ -5401,6 +5401,22 @@ spec:
                             type: integer
                             format: int64
                             minimum: 1
+                    persistence:
+                      description: Whether each node saved its data when it last answered
+                      type: array
+                      items:
+                        description: One node
+                        type: object
+                        required:
+                          - node
+                          - isOn
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          isOn:
+                            description: It has save points or an AOF
+                            type: boolean
                     vacated:
                       description: The drained nodes that the primary has left, so that their maintenance may have begun
                       type: array

@@ -136,6 +136,12 @@ export const internalSchema = z
     isSpecPending: flag('The observed generation waits for a Secret, and is not in force'),
     damagedAofs: z.array(damagedAofSchema).optional().describe('The AOFs that need a rewrite'),
     firstAofs: z.array(firstAofSchema).optional().describe('The nodes that must not restart from an AOF yet'),
+    persistence: listOf('One node', {
+      node: z.string().describe('Name of the node'),
+      isOn: z.boolean().describe('It has save points or an AOF'),
+    })
+      .optional()
+      .describe('Whether each node saved its data when it last answered'),
     vacated: z
       .array(z.string().describe('Name of the node'))
       .optional()

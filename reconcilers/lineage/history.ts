@@ -125,3 +125,20 @@ export type Ledger = readonly LineageEntry[];
 
 export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>
   ledger.find(({ replicationId }) => replicationId === id);
+
+/** True if the server continues the recorded replication ID under a new one, as after a promotion. */
+export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
+  recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
+
+/** The probe's `idleFrom`, if the stream up to `offset` reaches it. */
+export const idleFromWithin = ({ idleFrom }: LastSeen, offset: number): number | undefined =>
+  idleFrom !== undefined && idleFrom <= offset ? idleFrom : undefined;
+
+/** By how many bytes a server's AOF has grown since `before`. undefined: there is none, or it has been rewritten. */
+export function appendedSince(
+  before: Pick<LastSeen, 'aofBytes'>,
+  aofBytes: number | undefined,
+): number | undefined {
+  if (before.aofBytes === undefined || aofBytes === undefined) return undefined;
+  return aofBytes >= before.aofBytes ? aofBytes - before.aofBytes : undefined;
+}

@@ -15,7 +15,15 @@ import {
   withoutExpiry,
   writtenSinceStart,
 } from './expiry-estimate.ts';
-import { branchOf, entryOf, type History, hasOnlyItsDisk, mayBeFlushed, type Server } from './history.ts';
+import {
+  branchOf,
+  entryOf,
+  type History,
+  hasBranchedOff,
+  hasOnlyItsDisk,
+  mayBeFlushed,
+  type Server,
+} from './history.ts';
 import { hasLostMostKeys } from './restart.ts';
 import { holdsDeletions, mayLoseData } from './resync-risk.ts';
 import type { Run } from './run.ts';
@@ -36,10 +44,6 @@ export interface Standby {
   readonly content: ContentResult | undefined;
   readonly recorded: Pick<NodeStatus, 'inSync'> | undefined;
 }
-
-/** True if the server continues the recorded replication ID under a new one, as after a promotion. */
-export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
-  recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
 /** True if the server has the recorded replication ID, or one that directly continues it. */
 const hasRecordedId = (
@@ -265,3 +269,27 @@ export const isAheadOf = ({ ledger }: Past, one: Server, other: Server): boolean
 export const hasOutlasted = (past: Past, replica: Server, primary: Server): boolean =>
   isAheadOf(past, replica, primary) ||
   (lacksMostOf(past, primary, replica) && mayLoseData(past.ledger, replica, primary));
+
+interface Candidate extends Pick<Standby, 'recorded'> {
+  readonly name: string;
+  readonly replica: Server | undefined;
+}
+
+/**
+ * True if `node` has restarted as a replica, as a pod does, and its AOF has writes that the running standby lacks. An
+ * AOF has no replication ID, so the standby would win otherwise.
+ */
+export function hasLongerAof(
+  past: Past,
+  node: Candidate,
+  { replica: standby, recorded }: Candidate,
+): boolean {
+  const { replica: restarted } = node;
+  if (restarted?.aofBytes === undefined || standby === undefined) return false;
+  if (!hasOnlyItsDisk(restarted) || hasOnlyItsDisk(standby)) return false;
+  if (compare(past.ledger, restarted, standby).kind !== 'unknown') return false;
+  if (node.name !== past.recordedPrimary) return leadInBytes(past, restarted, standby) > 0;
+  // The surplus also counts the writes since the last probe, but is inexact beside a standby that received some.
+  const surplus = appendOnlySurplus(past, restarted, standby) ?? 0;
+  return surplus > 0 && (recorded?.inSync === false || leadInBytes(past, restarted, standby) > 0);
+}

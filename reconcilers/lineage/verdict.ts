@@ -1,5 +1,6 @@
 /** Judges whether a server has the writes that it should have, and counts the bytes that a change of primary lost. */
 import type { LastSeen } from '../../crd/status.ts';
+import { aofBytesWithoutExpiry } from './aof-size.ts';
 import { compare, extraBytesOf } from './compare.ts';
 import { isEarlier, missingBytes, restartsBehind, withKnownIdle, withoutPings } from './estimate.ts';
 import { type Counts, mayHaveAppendedExpiry, writtenSinceStart } from './expiry-estimate.ts';
@@ -44,6 +45,10 @@ export function verdictWithAssumedOffset(
   if (verdict.kind !== 'unknown' || verdict.by !== 'keys') return verdict;
   return { ...verdict, bytes: withoutPings(position, position.offset - assumedOffset) };
 }
+
+/** True if a restarted server's AOF is longer than at the probe `seen`, apart from the deletions of expired keys. */
+export const hasAofGrown = (server: Server, seen: LastSeen): boolean =>
+  (aofBytesWithoutExpiry(server) ?? 0) > (seen.aofBytes ?? Number.POSITIVE_INFINITY);
 
 /** True if the only sign of a loss is that the server lagged at its last probe before a restart that lost nothing. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {

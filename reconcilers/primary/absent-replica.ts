@@ -82,9 +82,11 @@ function hasWritesOf(group: GroupFacts, data: History, position: History): boole
 }
 
 /** True if the primary has stopped cleanly, and no write lies beyond this position. */
-function hasFinalOffset(group: GroupFacts, { replicationId, offset }: History): boolean {
+function hasFinalOffset(group: GroupFacts, data: History): boolean {
   const stop = cleanStopOf(group);
-  return stop?.isComplete === true && stop.replicationId === replicationId && offset >= (stop.offset ?? 0);
+  if (stop?.isComplete !== true) return false;
+  const { replicationId, offset = 0 } = stop;
+  return verdictOn(ledgerOf(group), data, { replicationId, offset }).kind === 'whole';
 }
 
 /** Returns the wait for a replica that may be ahead of `to`. It counts from the loss of the primary. */

@@ -2,6 +2,7 @@
  * Decides how long a restarted primary waits for a standby that is not back yet
  * (docs/design/lineage.md#a-standby-that-is-not-back-yet).
  */
+import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
@@ -9,11 +10,10 @@ import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { worded } from '../facts/wording.ts';
-import { aofBytesWithoutExpiry } from '../lineage/aof-size.ts';
 import { endOfHistory } from '../lineage/history.ts';
 import { leadInBytes } from '../lineage/ranking.ts';
-import { verdictOn } from '../lineage/verdict.ts';
-import { type Advice, Reason } from '../reasons.ts';
+import { hasAofGrown, verdictOn } from '../lineage/verdict.ts';
+import type { Advice } from '../reasons.ts';
 
 interface RestartedPrimary {
   readonly name: string;
@@ -69,16 +69,13 @@ function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): bo
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** Whether an absent standby has persistence. Unless status shows that the nodes differ, it is like its primary. */
-function savesItsData({ status }: GroupFacts, standby: NodeFacts, primary: RestartedPrimary): boolean {
-  const isListed = (node: string): boolean =>
-    status.findings?.some(({ reason, subject }) => reason === Reason.NoPersistence && subject === node) ===
-    true;
-  return (
-    standby.memory.isPersistent ??
-    (!isListed(standby.name) && (isPersistent(primary.data) || isListed(primary.name)))
-  );
-}
+/** Whether the node's Redis saved its data when it last answered a controller. undefined: it never has answered. */
+export const lastPersistence = (status: Status, { name, memory }: NodeFacts): boolean | undefined =>
+  memory.isPersistent ?? status.internal?.persistence?.find(({ node }) => node === name)?.isOn;
+
+/** Whether an absent standby has persistence. One that no controller has seen is taken to be like its primary. */
+const savesItsData = ({ status }: GroupFacts, standby: NodeFacts, primary: RestartedPrimary): boolean =>
+  lastPersistence(status, standby) ?? isPersistent(primary.data);
 
 /** Says whether the restart lost writes, by comparing the primary's data with its last probe before that restart. */
 function verdictAtRestart(
@@ -89,11 +86,8 @@ function verdictAtRestart(
   const seen = last ?? lastSeenOnRecord(group.status, name);
   if (seen === undefined) return 'unknown';
   const { kind, by } = verdictOn(ledgerOf(group), data, seen);
-  if (kind === 'lacksWrites') {
-    // Clients may have deleted most keys since that probe, as in a queue. The AOF has then grown.
-    const hasGrown = (aofBytesWithoutExpiry(data) ?? 0) > (seen.aofBytes ?? Number.POSITIVE_INFINITY);
-    return by !== 'history' && hasGrown ? 'unknown' : kind;
-  }
+  // Clients may have deleted most keys since that probe, as in a queue. The AOF has then grown.
+  if (kind === 'lacksWrites') return by !== 'history' && hasAofGrown(data, seen) ? 'unknown' : kind;
   if (hasSavedAll(group, name)) return 'whole';
   // Status may be from before the first write, so it cannot vouch for a primary that has loaded nothing.
   const hasLoadedNothing = data.keys === 0 && (data.aofBytes ?? 0) === 0;

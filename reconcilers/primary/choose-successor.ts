@@ -1,10 +1,7 @@
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { compare } from '../lineage/compare.ts';
-import { appendOnlySurplus } from '../lineage/estimate.ts';
-import { hasOnlyItsDisk } from '../lineage/history.ts';
-import { holdsMore, leadInBytes } from '../lineage/ranking.ts';
+import { hasLongerAof, holdsMore } from '../lineage/ranking.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { isStale } from './stale-primary.ts';
@@ -78,28 +75,9 @@ function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[])
 
 function hasMoreData(group: GroupFacts, one: NodeFacts, other: NodeFacts): boolean {
   if (one.data === undefined || other.data === undefined) return one.data !== undefined;
-  if (hasLongerAof(group, other, one)) return false;
-  return hasLongerAof(group, one, other) || holdsMore(pastOf(group), one.data, other.data);
-}
-
-/**
- * True if `node` has restarted as a replica, as a pod does, and its AOF has writes that the running `standby` lacks. An
- * AOF has no replication ID, so the standby would win otherwise.
- */
-function hasLongerAof(
-  group: GroupFacts,
-  node: NodeFacts,
-  { replica: standby, recorded }: NodeFacts,
-): boolean {
-  const { replica: restarted } = node;
-  if (restarted?.aofBytes === undefined || standby === undefined) return false;
-  if (!hasOnlyItsDisk(restarted) || hasOnlyItsDisk(standby)) return false;
   const past = pastOf(group);
-  if (compare(past.ledger, restarted, standby).kind !== 'unknown') return false;
-  if (node.name !== group.status.currentPrimary) return leadInBytes(past, restarted, standby) > 0;
-  // The surplus also counts the writes since the last probe, but is inexact beside a standby that received some.
-  const surplus = appendOnlySurplus(past, restarted, standby) ?? 0;
-  return surplus > 0 && (recorded?.inSync === false || leadInBytes(past, restarted, standby) > 0);
+  if (hasLongerAof(past, other, one)) return false;
+  return hasLongerAof(past, one, other) || holdsMore(past, one.data, other.data);
 }
 
 /** Sorts nodes by preference as the next primary, whatever the cause of the change. Ties keep their order. */

@@ -6,24 +6,19 @@ import type { RestartFirst } from '../../crd/status/failover-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
-import { conditionOf } from '../facts/condition-of.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenOf } from '../facts/last-seen.ts';
 import { redisUnitOn, type ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
-import {
-  appendedSince,
-  positionAcrossRestart,
-  restartOnRecord,
-} from '../facts/replication/restarted-position.ts';
+import { positionAcrossRestart, restartOnRecord } from '../facts/replication/restarted-position.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { instantOf, pastInstantOf, stamp } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
 import { heardSinceLastProbe } from '../fencing/unreplicated-writes.ts';
 import { withFields } from '../fields.ts';
-import { isOnlyProtocol } from '../lineage/history.ts';
+import { appendedSince, idleFromWithin, isOnlyProtocol } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { Analysis } from './analysis.ts';
@@ -34,6 +29,8 @@ import { isOursToStart, type Remedy, redisToStart } from './remedy.ts';
 const restartMs = 25_000;
 /** A primary that fails again sooner than this (ms) is in a crash loop, and its time goes on counting. */
 const stayedUpMs = 10_000;
+
+const lossWording = { proved: 'have writes', possible: 'may have writes' } as const;
 
 interface Failure {
   readonly group: GroupFacts;
@@ -61,7 +58,7 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
   const kept = keptByRestart(group, from, to.replica);
   const loss = kept && lossByFailover(failure, to.replica, kept);
   if (kept === undefined || loss === undefined) return undefined;
-  const since = Math.max(failedAt(group, from) ?? from.memory.redisDownSince ?? now, resumedAt(group));
+  const since = Math.max(failedAt(group, from) ?? from.memory.redisDownSince ?? now, resumedAt(group, from));
   const retryInMs = Math.min(since + restartMs - now, closedPortCountsForMs(group, from));
   if (retryInMs <= 0) return undefined;
   const remedy: Remedy | undefined =
@@ -70,7 +67,7 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
       : redisToStart(group, from, []);
   const blocked = worded({
     reason: Reason.WaitingForRestart,
-    fact: `${from.name} has failed, and its files ${loss === 'proved' ? 'have' : 'may have'} writes that ${to.name} lacks.`,
+    fact: `${from.name} has failed, and its files ${lossWording[loss]} that ${to.name} lacks.`,
     why: `A restart would keep them, so the failover waits up to ${restartMs / 1000} s for one.`,
     more: say`To give them up and fail over now, run: ${acceptDataOf(group, to.name)}`,
     retryInMs,
@@ -82,11 +79,8 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
 }
 
 /** When (ms) the last pause ended. The controller starts no Redis in a pause, so that time does not count. */
-function resumedAt(group: GroupFacts): number {
-  const paused = conditionOf(group.status, 'Paused');
-  if (group.spec.paused || paused?.status === 'True') return group.now;
-  return paused === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, paused.lastTransitionTime);
-}
+const resumedAt = ({ spec, now }: GroupFacts, { memory }: NodeFacts): number =>
+  spec.paused ? now : (memory.downInPauseAt ?? Number.NEGATIVE_INFINITY);
 
 /**
  * Whether Redis has exited or can be stopped. Nothing says when a lost machine returns, or a Redis that a person
@@ -115,7 +109,7 @@ function keptByRestart(
   const offset = aofBytes === undefined ? savedOffset(from, seen) : seen.offset;
   // Status has the position for a controller that has not seen the save.
   if (offset === undefined) return restartOnRecord(group, from)?.kept;
-  const idleFrom = seen.idleFrom !== undefined && seen.idleFrom <= offset ? seen.idleFrom : undefined;
+  const idleFrom = idleFromWithin(seen, offset);
   return withFields<RestartFirst['kept']>({ replicationId, offset, time }, { idleFrom, aofBytes });
 }
 

@@ -12,8 +12,8 @@ import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
-import { hasOnlyItsDisk } from '../lineage/history.ts';
-import { hasBranchedOff, hasMoreKeys, holdsLostData, outranksSource } from '../lineage/ranking.ts';
+import { hasBranchedOff, hasOnlyItsDisk } from '../lineage/history.ts';
+import { hasMoreKeys, holdsLostData, outranksSource } from '../lineage/ranking.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import { waitForStandby } from './awaited-standby.ts';
 

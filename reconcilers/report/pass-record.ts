@@ -7,6 +7,7 @@ import { isVacated } from '../facts/drained-nodes.ts';
 import { podLoss } from '../findings/pods.ts';
 import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { firstAofOf } from '../plan/settings/first-aof.ts';
+import { lastPersistence } from '../primary/awaited-standby.ts';
 import { cleanStopOf } from '../primary/clean-stop.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { Reason } from '../reasons.ts';
@@ -22,6 +23,10 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
     cleanStop: cleanStopOf(pass.group),
     damagedAofs: nodes.flatMap((node) => damagedAof(pass.group, node) ?? []),
     firstAofs: nodes.flatMap((node) => firstAofOf(pass.group, node) ?? []),
+    persistence: nodes.flatMap((node) => {
+      const isOn = lastPersistence(status, node);
+      return isOn === undefined ? [] : [{ node: node.name, isOn }];
+    }),
     vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, findings),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,

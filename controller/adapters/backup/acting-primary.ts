@@ -4,7 +4,7 @@
  */
 import type { Status } from '../../../crd/status.ts';
 import type { ServerView } from '../../../reconcilers/facts/observation.ts';
-import { hasBranchedOff } from '../../../reconcilers/lineage/ranking.ts';
+import { hasBranchedOff } from '../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { backupFailure } from './failures.ts';
 

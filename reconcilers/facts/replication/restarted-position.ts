@@ -5,19 +5,13 @@
 import type { RestartFirst } from '../../../crd/status/failover-status.ts';
 import type { LastSeen } from '../../../crd/status.ts';
 import { compare } from '../../lineage/compare.ts';
-import type { History } from '../../lineage/history.ts';
+import { appendedSince, type History } from '../../lineage/history.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../group-facts.ts';
 import { lastSeenOf } from '../last-seen.ts';
 
 export function restartOnRecord({ status }: GroupFacts, { name }: NodeFacts): RestartFirst | undefined {
   const restart = status.internal?.restartFirst;
   return restart?.node === name && status.currentPrimary === name ? restart : undefined;
-}
-
-/** By how many bytes the AOF has grown since `kept`. undefined: there is none, or it has been rewritten. */
-export function appendedSince(kept: RestartFirst['kept'], aofBytes: number | undefined): number | undefined {
-  if (kept.aofBytes === undefined || aofBytes === undefined) return undefined;
-  return aofBytes >= kept.aofBytes ? aofBytes - kept.aofBytes : undefined;
 }
 
 /**
