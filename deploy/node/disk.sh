@@ -47,8 +47,8 @@ find_data_space() { # PID
   local counts
   [ "${up%.*}" -ge $data_free_due ] || return 0
   data_free='' data_free_due=$((${up%.*} + 30))
-  [ -e "$root/proc/$1/cwd" ] && counts=$($limiter 1 stat -f -c '%a * %S' "$root/proc/$1/cwd/" 2>/dev/null) || return 0
-  data_free=$(($counts))
+  [ -e "$root/proc/$1/cwd" ] && counts=$($limiter 1 stat -f -c '%a %S' "$root/proc/$1/cwd/" 2>/dev/null) || return 0
+  data_free=$((${counts% *} * ${counts#* }))
 }
 
 # Returns 0 if fewer than 8 blocks or inodes are free. The limit is not 0, because a few files come and go. A

@@ -9,7 +9,7 @@ import { configFileOf, parseInfo } from './info.ts';
 /** Part of Redis 8 and Valkey 9: CONFIG REWRITE writes no loadmodule line for them. */
 const builtInModules: readonly string[] = ['vectorset', 'lua'];
 
-export const loadedModules = (info: string): string[] =>
+const loadedModules = (info: string): string[] =>
   [...info.matchAll(/^module:name=([^,]+)/gm)]
     .map(([, name = '']) => name)
     .filter((name) => !builtInModules.includes(name));
