@@ -66,6 +66,12 @@ export class LivePrimary {
     return this.#send(await this.#sessionIn(database), commandsFor(entries, command));
   }
 
+  /** False if the user may not run MULTI, as with only `+@read +@write`. */
+  async canRunTransactions(): Promise<boolean> {
+    const replies = await this.#send(await this.#session(this.#login), [['MULTI'], ['EXEC']]);
+    return !replies.some(isRefusal);
+  }
+
   /** Runs the commands in MULTI and EXEC, and returns their replies. Throws if the server ran none of them. */
   async transaction(database: number, commands: readonly BulkCommand[]): Promise<BulkReply[]> {
     const session = await this.#sessionIn(database);

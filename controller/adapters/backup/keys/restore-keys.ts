@@ -22,6 +22,8 @@ export interface RestoredKeys {
 interface Restore {
   readonly primary: LivePrimary;
   readonly replace: boolean;
+  /** Without transactions, each value is written and freed by one RESTORE. */
+  readonly hasTransactions: boolean;
   /** Absent: the primary has no memory limit. */
   readonly guard: MemoryGuard | undefined;
   readonly counts: RestoredKeys;
@@ -42,7 +44,8 @@ export async function restoreKeys(
 ): Promise<RestoredKeys> {
   const guard = (await primary.info())('maxmemory') > 0 ? new MemoryGuard(primary) : undefined;
   const counts: RestoredKeys = { restored: 0, kept: 0, expired: 0 };
-  const restore: Restore = { primary, replace, guard, counts, inFlight: 0 };
+  const hasTransactions = await primary.canRunTransactions();
+  const restore: Restore = { primary, replace, hasTransactions, guard, counts, inFlight: 0 };
   let total = 0;
   try {
     await usingKeySource(selection, async (source) => {
@@ -69,7 +72,8 @@ export async function restoreKeys(
 /**
  * Reads the whole backup, which verifies its checksums, and checks that the primary has room. Returns the key count.
  */
-async function precheck({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
+async function precheck(restore: Restore, source: KeySource): Promise<number> {
+  const { primary, replace, guard } = restore;
   const limit = await primary.argumentLimit();
   let [total, growth, margin, database] = [0, 0, 0, -1];
   for await (const batch of source()) {
@@ -78,10 +82,10 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
     if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
     database = batch[0]?.database ?? 0;
     const unexpired = primary.unexpired(batch);
-    const oversized = unexpired.filter((entry) => whyTooLarge(entry, primary.name, limit) !== undefined);
+    const oversized = unexpired.filter((entry) => whyTooLarge(restore, entry, limit) !== undefined);
     const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
-      throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(tooLarge, primary.name, limit)}`);
+      throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(restore, tooLarge, limit)}`);
     if (guard === undefined) continue;
     const newEntries = await missingOn(primary, unexpired);
     growth += memoryOf(newEntries);
@@ -91,9 +95,12 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
   return total;
 }
 
-function whyTooLarge(entry: Entry, primary: string, argumentLimit: number): string | undefined {
+function whyTooLarge(restore: Restore, entry: Entry, argumentLimit: number): string | undefined {
   const { key, body, memoryBytes } = entry;
-  if (isRestoredInParts(entry)) return undefined;
+  const primary = restore.primary.name;
+  if (isRestoredInParts(entry) && restore.hasTransactions) return undefined;
+  if (memoryBytes > maxWholeBytes && isRestoredInParts(entry))
+    return `has about ${formatBytes(memoryBytes)}, so it must be written in parts. Grant the user +multi and +exec for that.`;
   if (memoryBytes > maxWholeBytes)
     return `has about ${formatBytes(memoryBytes)}, and its type cannot be written in parts, so ${primary} would stall while it loads it. Select other keys, or restore all data.`;
   return key.length + body.length + commandBytes > argumentLimit
@@ -107,16 +114,16 @@ async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promi
 }
 
 async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<void> {
-  const { primary, replace, guard, counts } = restore;
+  const { primary, replace, hasTransactions, guard, counts } = restore;
   // With REPLACE, restoring an expired key would delete the live one.
   const unexpired = primary.unexpired(batch);
   const entries = replace ? unexpired : await missingOn(primary, unexpired);
   counts.expired += batch.length - unexpired.length;
   counts.kept += unexpired.length - entries.length;
   await guard?.requireRoom(memoryOf(entries) + marginOf(entries));
-  const slow = replace ? await slowToFree(primary, entries) : new Set<Entry>();
+  const slow = replace && hasTransactions ? await slowToFree(primary, entries) : new Set<Entry>();
   const { single = [], pipelined = [] } = Object.groupBy(entries, (entry) =>
-    slow.has(entry) || isRestoredInParts(entry) ? 'single' : 'pipelined',
+    slow.has(entry) || (hasTransactions && isRestoredInParts(entry)) ? 'single' : 'pipelined',
   );
   await write(restore, pipelined, () =>
     primary.sendEach(pipelined, (entry) => restoreCommand(entry, replace)),

@@ -5,6 +5,7 @@ import { compareKeys } from '../../../../controller/adapters/backup/keys/compare
 import { LiveKeys } from '../../../../controller/adapters/backup/keys/live-keys.ts';
 import { LivePrimary } from '../../../../controller/adapters/backup/keys/live-primary.ts';
 import { replaceKey } from '../../../../controller/adapters/backup/keys/replace-key.ts';
+import { restoreKeys } from '../../../../controller/adapters/backup/keys/restore-keys.ts';
 import type { Entry } from '../../../../controller/adapters/backup/rdb/read-rdb.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import { BackupStage } from './backup-stage.ts';
@@ -110,4 +111,17 @@ test('a large value is restored in parts, with its content and TTL', async (t) =
   assert.partialDeepStrictEqual(await stage.restore(), { restored: 3, kept: 2 });
   assert.equal((await stage.restore({ replace: true, pattern: '[zh]*' })).restored, 2);
   assert.deepEqual([await a.call('DEBUG', 'DIGEST'), await calls(stage, 'restore')], [digest, 0]);
+});
+
+test('a user who may only read and write keys can replace a large one', async (t) => {
+  const stage = await BackupStage.start(t);
+  const { a } = stage.servers;
+  await a.call('SET', 'grown', 'old');
+  await stage.backUp();
+  await a.call('SETRANGE', 'grown', '1000000', 'x');
+  await a.call('ACL', 'SETUSER', 'writer', 'on', '>secret', 'allkeys', '+@read', '+@write');
+  const primary = new LivePrimary(stage.nodes[0] as GroupNode, { username: 'writer', password: 'secret' });
+  t.after(() => primary.close());
+  await restoreKeys({ copy: await stage.latest(), pattern: '*', progress }, primary, true);
+  assert.equal(await a.call('GET', 'grown'), 'old');
 });
