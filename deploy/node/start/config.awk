@@ -16,6 +16,7 @@ BEGIN {
     else if ($1 != "#") out["own"] = out["own"] $0 "\n"
     if ($1 == "user" && $2 == login) for (at = 3; at <= NF; at++) if ($at ~ /^#/) hashes = hashes " " $at
   }
+  if ((getline noted_limit < (ENVIRON["FOLDER"] "/file-limit")) <= 0) noted_limit = ""
   if (login == "default") recorded[login] = "user default on ~* &* +@all" hashes
 }
 
@@ -66,8 +67,11 @@ $1 != "-" && $4 != "include" && NF > 3 {
 }
 
 END {
-  # A primary evicts at once what does not fit. So a higher limit stays while the data needs it.
-  if (file_limit > 0 && file_limit < running_limit + 0 && used_bytes + 0 >= 0.9 * file_limit) out["own"] = out["own"] "maxmemory " running_limit "\n"
+  # A primary evicts at once what does not fit. So a limit that was raised at run time stays while the data
+  # needs it, unless the file's limit has been edited since Redis last ran with it.
+  is_raised = file_limit > 0 && file_limit == noted_limit + 0 && file_limit < running_limit + 0
+  out["limit"] = noted_limit == "" || file_limit == running_limit + 0 ? sprintf("%.0f", file_limit) : noted_limit
+  if (is_raised && used_bytes + 0 >= 0.9 * file_limit) out["own"] = out["own"] "maxmemory " running_limit "\n"
   # Redis does not start with a user that is declared twice, or beside an ACL file.
   if (has_acl_file) out["passwords"] = "elsewhere"
   else if (!unread) for (name in recorded) if (!(name in declared) && (name != login || outdated)) out["own"] = out["own"] recorded[name] "\n"

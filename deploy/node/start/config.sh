@@ -92,9 +92,17 @@ state_of_passwords() {
 #   passwords   the password rules that the files give the group's user, or "elsewhere" with an ACL file
 #   masterauth  "yes" if the files set one
 #   modules     the loadmodule lines that have an absolute path
+#   limit       the new content of file-limit (record.sh)
 merge_config() { # PART
   printf '%s\n' "$directives" | PART=$1 FOLDER=$lib/start LOGIN=${login:-default} PASSWORDS=${passwords-} \
     PRIMARY=$primary GUARD=$own_user awk "$user_reader$(config_merger)"
+}
+# Notes the config file's maxmemory, if the record has a limit to compare it with. Returns 1 if the write fails.
+note_file_limit() {
+  local file directives primary=- own_user=-
+  grep -q '^# memory ' "$lib/start/directives" && read -r _ file <"$lib/start/directives" || return 0
+  directives=$(read_config "$file")
+  store file-limit "$(merge_config limit)"
 }
 # Prints the awk program of merge_config.
 config_merger() {

@@ -14,14 +14,16 @@
 #               then settings and users as lines of such a file
 #   passwords   the hash of every password that the group has had here
 #   file-state  the config file's lines on role and guard, as of the record
+#   file-limit  the config file's maxmemory (bytes), when Redis last ran with it
 #   login, ca, client.pem   the Redis credentials
 #
 # Terms and shared globals: deploy/node/README.md.
 # Reads: $root, $lib, $run, $group, $newline, $guard_prefix, the constants of fence.sh, and $epoch_here, the
 #   highest epoch that this node has seen (epochs.sh).
 # Sets: the five variables above, and $start_line.
-# Borrows: file_state (file-state.sh) prints the text for file-state. read_login (redis-client.sh) stores the
-#   credentials on stdin. need_current_epoch (epochs.sh) refuses a command of an older epoch.
+# Borrows: file_state (file-state.sh) prints the text for file-state, and note_file_limit (config.sh) stores
+#   file-limit. read_login (redis-client.sh) stores the credentials on stdin. need_current_epoch (epochs.sh)
+#   refuses a command of an older epoch.
 
 # Returns 0 if the argument is a valid name for a user of the resync guard.
 is_guard_user() { case $1 in *[!A-Za-z0-9_.-]*) return 1 ;; "$guard_prefix"?*) ;; *) return 1 ;; esac; }
@@ -105,7 +107,7 @@ save_start() { # EPOCH USER PRIMARY FENCE PORT PEERS
   {
     { [ -d "$login_folder" ] || { mkdir -p "$login_folder" && durable "$lib"; }; } && read_login &&
       store passwords "$({ cat "$lib/start/passwords" 2>/dev/null; printf '%s\n' "$directives" | hashes_in; } | sort -u)" &&
-      store directives "$directives" && with_record_lock assign "$epoch" "$@"
+      store directives "$directives" && with_record_lock assign "$epoch" "$@" && note_file_limit
   } || not_stored
 }
 # Exits with the verdict "unknown".

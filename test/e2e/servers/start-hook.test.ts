@@ -326,21 +326,30 @@ test('take-over on a replica with a lower maxmemory evicts no key, nor does its 
   assert.equal(await b.redis.call('DBSIZE'), 610);
 });
 
-test("a start keeps a raised maxmemory only while the data does not fit into the file's", async (t) => {
+test('a start keeps a raised maxmemory only while the data needs it and the file has not been edited', async (t) => {
   const [a] = await pair(t, rdb);
-  const record = ['save-start', group, '1', userOf('a'), '-', '1', `${a.redis.port}`, '-'];
-  const stdin = `${marks}\n# memory 9000000000 5000000000\n\n\nsecret\n`;
-  assert.equal(verdict(await a.host.run(record, { stdin })), 'done');
-  for (const [inFile, inForce] of [
-    ['4GB', '9000000000'],
-    ['6g', '6000000000'],
-    ['0', '0'],
-  ]) {
-    await appendFile(a.redis.configFile, `\nmaxmemory ${inFile}\n`);
+  const save = ['save-start', group, '1', userOf('a'), '-', '1', `${a.redis.port}`, '-'];
+  const record = async (limit: number, used: number) => {
+    const stdin = `# ${a.redis.configFile}\n${marks}\n# memory ${limit} ${used}\n\n\nsecret\n`;
+    assert.equal(verdict(await a.host.run(save, { stdin })), 'done');
+  };
+  const edit = (limit: string) => appendFile(a.redis.configFile, `\nmaxmemory ${limit}\n`);
+  const limitAfterRestart = async () => {
     await a.stop();
     await a.start();
-    assert.equal(await a.redis.info('maxmemory'), inForce, inFile);
-  }
+    return Number(await a.redis.info('maxmemory'));
+  };
+  await edit('4g');
+  await record(9e9, 3e9);
+  assert.equal(await limitAfterRestart(), 4e9, 'the data fits');
+  await record(9e9, 5e9);
+  assert.equal(await limitAfterRestart(), 9e9, 'the data needs the raised limit');
+  await edit('1G');
+  await record(9e9, 5e9);
+  assert.equal(await limitAfterRestart(), 1e9, 'an operator has lowered the limit');
+  await record(1e9, 1e9);
+  await record(2e9, 1.5e9);
+  assert.equal(await limitAfterRestart(), 2e9, 'it was raised again');
 });
 
 test('the start of a replica that has already linked proves nothing about its files', async (t) => {
