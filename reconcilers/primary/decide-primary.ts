@@ -202,13 +202,13 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis &
   };
   if (kind !== 'Failover' || continues) return { change };
   const to = nodeOf(group, best.name);
-  const restart = waitForRestart({ group, from, to, analysis });
+  const finding = whyNotFailOver({ group, from, to });
+  const restart = waitForRestart({ group, from, to, analysis, mayFailOver: finding === undefined });
   if (restart !== undefined)
     return withFields(blockedBy(restart.blocked), {
       remedy: restart.remedy,
       restartFirst: restart.restartFirst,
     });
-  const finding = whyNotFailOver({ group, from, to });
   return finding === undefined ? { change } : withFields(blockedBy(finding), { remedy: closingRemedy(from) });
 }
 

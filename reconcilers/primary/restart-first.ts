@@ -38,18 +38,21 @@ interface Failure {
   /** The node that a failover would promote. */
   readonly to: NodeFacts;
   readonly analysis: Analysis;
+  /** No guard forbids the failover. */
+  readonly mayFailOver: boolean;
 }
 
 export interface RestartWait {
   readonly blocked: Finding;
   readonly remedy: Remedy | undefined;
-  readonly restartFirst: RestartFirst | undefined;
+  readonly restartFirst: RestartFirst;
 }
 
 /** Returns the wait for a restart of the dead primary, or undefined if the failover need not wait for one. */
 export function waitForRestart(failure: Failure): RestartWait | undefined {
   const { group, from, to, analysis } = failure;
   const { status, now, wall } = group;
+  if (group.spec.paused) return undefined;
   if (from.data !== undefined || to.replica === undefined || isDataAccepted(group, to.name)) return undefined;
   if (status.currentPrimary !== from.name || (status.transition?.to ?? from.name) !== from.name)
     return undefined;
@@ -58,13 +61,14 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
   const kept = keptByRestart(group, from, to.replica);
   const loss = kept && lossByFailover(failure, to.replica, kept);
   if (kept === undefined || loss === undefined) return undefined;
-  const since = Math.max(failedAt(group, from) ?? from.memory.redisDownSince ?? now, resumedAt(group, from));
+  // The controller starts no Redis in a pause, so that time does not count.
+  const { redisDownSince = now, downInPauseAt = Number.NEGATIVE_INFINITY } = from.memory;
+  const since = Math.max(failedAt(group, from) ?? redisDownSince, downInPauseAt);
   const retryInMs = Math.min(since + restartMs - now, closedPortCountsForMs(group, from));
   if (retryInMs <= 0) return undefined;
-  const remedy: Remedy | undefined =
-    analysis.reason === Reason.PrimaryHung || analysis.reason === Reason.PrimaryBlocked
-      ? { kind: 'fence', node: from.name, method: 'stopRedis' }
-      : redisToStart(group, from, []);
+  const remedy: Remedy | undefined = isHung(analysis)
+    ? { kind: 'fence', node: from.name, method: 'stopRedis' }
+    : redisToStart(group, from, []);
   const blocked = worded({
     reason: Reason.WaitingForRestart,
     fact: `${from.name} has failed, and its files ${lossWording[loss]} that ${to.name} lacks.`,
@@ -72,21 +76,20 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
     more: say`To give them up and fail over now, run: ${acceptDataOf(group, to.name)}`,
     retryInMs,
   });
-  const restartFirst = group.spec.paused
-    ? undefined
-    : { node: from.name, since: stamp(wall, since), standby: to.name, kept };
+  const restartFirst = { node: from.name, since: stamp(wall, since), standby: to.name, kept };
   return { blocked, remedy, restartFirst };
 }
 
-/** When (ms) the last pause ended. The controller starts no Redis in a pause, so that time does not count. */
-const resumedAt = ({ spec, now }: GroupFacts, { memory }: NodeFacts): number =>
-  spec.paused ? now : (memory.downInPauseAt ?? Number.NEGATIVE_INFINITY);
+const isHung = ({ reason }: Analysis): boolean =>
+  reason === Reason.PrimaryHung || reason === Reason.PrimaryBlocked;
 
 /**
  * Whether Redis has exited or can be stopped. Nothing says when a lost machine returns, or a Redis that a person
  * stopped.
  */
-function mayRestart({ group, from, analysis }: Failure): boolean {
+function mayRestart({ group, from, analysis, mayFailOver }: Failure): boolean {
+  // A stop destroys the unsaved writes of a hung Redis, so only a failover that would stop it anyway justifies one.
+  if (isHung(analysis) && !mayFailOver) return false;
   if (from.off !== undefined || isStoppedByOperator(group, from)) return false;
   return analysis.fence !== 'everything' || dropsConnections(from.redis);
 }

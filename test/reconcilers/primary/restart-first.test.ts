@@ -75,12 +75,22 @@ test('a hung primary with such writes is stopped and started again', async () =>
   assert.deepEqual([node, writes], ['a', 6]);
 });
 
+test('with mode Manual, a hung primary is not stopped', async () => {
+  const group = await cutOffGroup();
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  const { incarnation } = group.world.get('a');
+  group.world.hang('a');
+  await runLoop(group, 60);
+  assert.equal(group.world.get('a').incarnation, incarnation);
+});
+
 test('a crash during a pause gets its restart once the group is resumed', async () => {
   const group = await cutOffGroup();
   group.edit({ paused: true });
   await runLoop(group, 1);
   crash(group);
   await runLoop(group, 40);
+  assert.equal(group.condition('Ready')?.reason, 'Paused');
   group.edit({ paused: false });
   const { node, writes } = await recovery(group);
   assert.deepEqual([node, writes], ['a', 6]);
