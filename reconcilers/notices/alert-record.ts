@@ -198,7 +198,9 @@ const waits: readonly string[] = [
   Reason.WaitingForRestart,
 ];
 
-export const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
+export const needsPerson = ({ reason, remedies = [], step }: ReportedFinding): boolean =>
+  // The wait for a standby has a step only if it has no time limit.
+  (reason === Reason.PrimaryUnverified && step !== undefined) ||
   reason === Reason.RedisCrashLooping ||
   reason === Reason.ResyncFailing ||
   (!waits.includes(reason) && remedies.some(isOperatorAnswer));

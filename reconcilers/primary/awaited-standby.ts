@@ -35,8 +35,9 @@ export function waitForStandby(group: GroupFacts, primary: RestartedPrimary): Ad
   const keeper = awaited.find((node) => verdict === 'lacksWrites' && savesItsData(group, node, primary));
   if (keeper !== undefined)
     return worded({
-      why: `${name} is back with less data than it had, so the controller waits for ${keeper.name}, which may still have it.`,
-      step: say`If ${keeper.name} will not return, give that data up and continue with ${name}: ${command}`,
+      why: `${name} is back ${data.keys === 0 ? 'without any data' : 'with less data than it had'}, so the controller waits for ${keeper.name}, which may have more.`,
+      step: `Bring ${keeper.name} back.`,
+      more: say`If ${keeper.name} will not return, give that data up and continue with ${name}: ${command}`,
     });
   // A node that is off is not on its way back.
   const node = awaited.find((one) => one.off === undefined && waitedMs < secondsFor(group, one) * 1000);

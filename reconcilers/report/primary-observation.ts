@@ -28,7 +28,9 @@ export function primaryObservation(
   const seen = isSettled || hasStopped || hasNewWrites ? latest : undefined;
   if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = stop?.isComplete === true || nodes.some(({ inSyncWith }) => inSyncWith === currentPrimary);
-  return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
+  return {
+    primaryLastSeen: withSyncedOffset(seen, withReplicasOffset(before, memory, currentPrimary), isSynced),
+  };
 }
 
 /**
@@ -39,6 +41,22 @@ function lastingPosition(memory: Memory, node: string): LastSeen | undefined {
   const { lastSeen, previousView } = memory.nodes[node] ?? {};
   const isRewriting = previousView?.isAofRewriting === true;
   return lastSeen && isRewriting ? withFields(lastSeen, { aofBytes: undefined }) : lastSeen;
+}
+
+/**
+ * Advances the stored `syncedOffset` to the furthest replica's last probe. Status is not written while replicas are in
+ * sync, so the stored value may be hours old when the last one drops out.
+ */
+function withReplicasOffset(
+  stored: LastSeen | undefined,
+  memory: Memory,
+  primary = '',
+): LastSeen | undefined {
+  if (stored?.syncedOffset === undefined) return stored;
+  const offsets = Object.entries(memory.nodes).flatMap(([name, { run }]) =>
+    name !== primary && run?.position?.replicationId === stored.replicationId ? [run.position.offset] : [],
+  );
+  return { ...stored, syncedOffset: Math.max(stored.syncedOffset, ...offsets) };
 }
 
 /** Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old value. */
