@@ -122,6 +122,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     downInPauseAt: data === undefined && group.spec.paused ? now : before.downInPauseAt,
+    leavingSince: node.isLeaving ? (before.leavingSince ?? now) : undefined,
     exitedSince: hasExited(node) ? (before.exitedSince ?? now) : undefined,
     hostMissingSince:
       data !== undefined && host.state === 'silent' ? (before.hostMissingSince ?? now) : undefined,

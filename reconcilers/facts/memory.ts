@@ -264,6 +264,8 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   /** The pinned IP address at which it fails to reach its primary, and since when (ms). */
   readonly failingPin?: { readonly ip: string | undefined; readonly since: number } | undefined;
   readonly run?: Run | undefined;
+  /** Since when (ms) it has been announcing its stop. */
+  readonly leavingSince?: number | undefined;
   /** The last probe (ms) at which its Redis was down while the group was paused. */
   readonly downInPauseAt?: number | undefined;
   /** Whether its Redis saved its data when it last answered. */

@@ -58,7 +58,12 @@ const maxHoldMs = 40_000;
  * A pod does not stop while its primary has the fence. It is held until the primary has saved its first AOF, which a
  * chart upgrade begins at just that time. Otherwise a crash would lose what the primary has accepted alone.
  */
-function isHeldForFirstAof(group: GroupFacts, primary: NodeFacts, { host, replica }: NodeFacts): boolean {
+function isHeldForFirstAof(
+  group: GroupFacts,
+  primary: NodeFacts,
+  { host, replica, memory }: NodeFacts,
+): boolean {
+  if (group.now - (memory.leavingSince ?? group.now) >= maxHoldMs) return false;
   if (host.state !== 'none' || replica?.link !== 'up') return false;
   // A pod that has been released may leave at any moment, so the fence does not return for it.
   if (primary.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
