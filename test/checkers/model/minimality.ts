@@ -238,12 +238,15 @@ function keyOf({ world, kept, incumbent, mayHandOver }: Place): string {
     ids.set(of, known);
     return known;
   };
+  const dataKey = ({ replicationId, previousId = '', previousEnd, offset, log }: SimData): string =>
+    [named(replicationId), named(previousId), previousEnd, offset, log.map(named)].join();
   const redis = world.redis.map((own) => {
-    const { data } = own;
     const since = own.link === 'syncing' ? Math.max(0, own.syncDoneAt - world.now) : 0;
-    const history = [data.replicationId, data.previousId ?? ''].map(named);
     const links = [own.role[0], own.of, own.link, since, own.process[0]];
-    return [...links, ...history, data.previousEnd, data.offset, data.log.map(named)].join();
+    // A crashed Redis starts from its files, whatever it had in memory.
+    const { role, of } = own.savedRole;
+    const files = own.process === 'crashed' ? [role, of, dataKey(own.snapshot)] : [];
+    return [...links, dataKey(own.data), ...files].join();
   });
   const hosts = world.hosts.map(({ units }) =>
     units.map((unit) => `${unit.state[1]}${isAtWork(unit)}`).join(''),
