@@ -196,7 +196,12 @@ export type Effect =
   /** For a drill: powers the node off through its fence. The controller has to detect the failure by itself. */
   | { readonly kind: 'cutPower'; readonly node: string }
   /** Asks the node's power fence whether the node is already off. Changes nothing. */
-  | { readonly kind: 'askWhetherOff'; readonly node: string }
+  | {
+      readonly kind: 'askWhetherOff';
+      readonly node: string;
+      /** The node was proved off earlier. The promotion that follows needs it to be off still. */
+      readonly isRecheck?: true;
+    }
   /** Powers the node on again through its fence. */
   | {
       readonly kind: 'switchOn';

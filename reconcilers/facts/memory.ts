@@ -173,6 +173,8 @@ export interface FenceMemory extends PowerFence {
   readonly claim?: { readonly proof: OffProof; readonly at: number } | undefined;
   /** The proof that the node is off, once a probe has confirmed `claim`. */
   readonly off?: OffProof | undefined;
+  /** The query that rechecked the proof before a promotion has ended. `on`: it found the machine on again. */
+  readonly recheck?: 'ended' | 'on' | undefined;
   /** The result of the last periodic power check. */
   readonly answer?: 'on' | 'off' | 'none' | undefined;
   /** The last successful check was so slow that a power-off might time out. */
