@@ -1,6 +1,6 @@
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { fenceFaults } from '../facts/power-fence.ts';
-import { powerOf } from '../fencing/fence-answers.ts';
+import { powerOf } from '../fencing/fence-commands.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';

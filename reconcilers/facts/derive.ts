@@ -264,6 +264,7 @@ function proofOfPowerOff(
   const known = status.fences?.find((one) => one.node === name)?.proof;
   // safeguard: life-after-power-off
   if (known === 'PoweredOff' && (isResponsive(node) || fence?.state === 'Wrong')) return undefined;
+  if (known === 'PoweredOff' && fence?.recheck === 'on') return undefined;
   // An expired lease has to be proved again at each probe: its Redis may have come back since.
   return known === 'LeaseExpired' ? undefined : known;
 }

@@ -1,8 +1,8 @@
 /**
- * Checks the replies of a power fence (STONITH) against each probe. Only an undisputed "off" proves that a
- * node is off. A power-off passes through three fields of `FenceMemory`: `order` is the pending command
- * (fence-commands.ts), `claim` the fence's "off", and `off` the proof. A claim becomes the proof if the node
- * shows no later sign of life, and no replica still hears it. The proof lasts until the node responds.
+ * Checks the replies of a power fence (STONITH) against each probe. Only an undisputed "off" proves that a node is off.
+ * A power-off passes through three fields of `FenceMemory`: `order` is the pending command (fence-commands.ts), `claim`
+ * the fence's "off", and `off` the proof. A claim becomes the proof if the node shows no later sign of life, and no
+ * replica still hears it. The proof lasts until the node responds, or the `recheck` before a promotion finds it on.
  * A fence is not used while it is `Wrong`: the node was seen alive (`beliedAt`) between two "off" replies.
  * Nor is one that is `Misdirected`: another node (`hit`) went down instead.
  */
@@ -13,7 +13,7 @@ import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { claimOf, hasPowerOffActed, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
+import { claimOf, hasPowerOffActed, powerOf, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
 import { withCheckDuration } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
@@ -29,12 +29,6 @@ export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | unde
     withHitReviewed,
   ];
   return node.powerFence && steps.reduce((fence, step) => step(fence, node, group), node.powerFence);
-}
-
-/** Translates the outcome of a power status query (`FencePort.isOff`). `none`: the query failed. */
-export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemory['answer']> {
-  if (outcome.kind === 'done') return 'off';
-  return outcome.kind === 'refused' && outcome.reason === 'FenceNotConfirmed' ? 'on' : 'none';
 }
 
 /** INFO counts whole seconds, and a replica may read its primary's last bytes a little late (ms). */
@@ -75,6 +69,7 @@ const withLiveness: Step = (fence, node, group) => {
   const cleared = {
     off: undefined,
     offByOrder: undefined,
+    recheck: undefined,
     unreachableSince: undefined,
     isOnWhileUnreachable: undefined,
   };
@@ -200,7 +195,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   // safeguard: off-but-alive
   if (!isBelieved || fence.beliedAt !== undefined || aliveAt(group, node) >= claim.at) return fence;
   if (replicasHearing(group, node).length > 0) return { ...fence, claim };
-  const proved = { ...fence, off: claim.proof, failure: undefined };
+  const proved = { ...fence, off: claim.proof, recheck: undefined, failure: undefined };
   // The proof holds at once, but only the command's outcome shows who powered the machine off.
   if (fence.isSending === true) return proved;
   return { ...withoutPowerOff(proved), offByOrder: fence.offByOrder === true || hasPowerOffActed(fence) };

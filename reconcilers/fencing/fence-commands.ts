@@ -10,6 +10,7 @@ import type { Status } from '../../crd/status.ts';
 import type { Action, Effect, EffectOf, Outcome } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
+import type { FenceAnswer } from '../facts/observation.ts';
 import { awaitsPowerOff, isResponsive } from '../facts/power-fence.ts';
 import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, worded } from '../facts/wording.ts';
@@ -115,6 +116,20 @@ export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory
   at,
 });
 
+/** Translates the outcome of a power status query (`FencePort.isOff`). `none`: the query failed. */
+export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemory['answer']> {
+  if (outcome.kind === 'done') return 'off';
+  return outcome.kind === 'refused' && outcome.reason === 'FenceNotConfirmed' ? 'on' : 'none';
+}
+
+/** Only an "on" ends the proof of a power-off. A fence that gives no answer must not hold up the failover. */
+function noteRecheck(memory: Memory, node: string, outcome: Outcome): Memory {
+  if (powerOf(outcome) !== 'on') return withFence(memory, node, { recheck: 'ended' });
+  // The machine has booted without its watchdog, so its lease proves nothing about writes either.
+  const booted = withNodeMemory(memory, node, { mayLackWatchdog: true });
+  return withFence(booted, node, { recheck: 'on', off: undefined, offByOrder: undefined });
+}
+
 /** Stores the outcome of a fence command or power check in memory. The next probe verifies it (fence-answers.ts). */
 export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcome, at: number): Memory {
   if (action.kind === 'switchOn')
@@ -123,6 +138,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
     });
   if (!isPowerOff(action) && action.kind !== 'askWhetherOff') return memory;
   const { node } = action;
+  if (action.kind === 'askWhetherOff' && action.isRecheck === true) return noteRecheck(memory, node, outcome);
   const { fence } = nodeMemory(memory, node);
   const claim = claimOf(fence, at);
   if (!isPowerOff(action)) return outcome.kind === 'done' ? withFence(memory, node, { claim }) : memory;

@@ -35,7 +35,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
     onNode: [],
     is: method === 'outOfBand' ? ['background', 'disruptive'] : ['barrier', 'urgent', 'disruptive'],
   }),
-  askWhetherOff: { onNode: [], is: ['background'] },
+  askWhetherOff: ({ isRecheck }) => ({ onNode: [], is: [isRecheck === true ? 'barrier' : 'background'] }),
   // Units must have stopped before writes move to the new primary, and before they start elsewhere.
   handOver: {
     onNode: [],

@@ -18,7 +18,7 @@ import { proofOfFence } from '../fencing/proofs.ts';
 import { bestEffortMissingNode, lastReplicaContact, missingNode } from '../fencing/replica-contact.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { powerSteps } from './power-off.ts';
+import { powerRecheck, powerSteps } from './power-off.ts';
 
 /** How the old primary is kept from accepting writes. A power-off runs in parallel, and the first proof counts. */
 export interface Fencing {
@@ -52,7 +52,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
     const stop: Effect = { kind: 'fence', node: from.name, method: 'stopRedis' };
     return { actions: [stop], power: isStuck ? power : [], byRefusal };
   }
-  if (isFenced(group, from, need)) return noActions;
+  if (isFenced(group, from, need)) return { ...noActions, actions: powerRecheck(group, from) };
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
   // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once:

@@ -1,6 +1,7 @@
 /** Decides when a power fence switches an unreachable node off, and when it only queries the power state. */
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { lastSeenOf } from '../facts/last-seen.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { isUnreachable } from './switched-off.ts';
@@ -35,6 +36,18 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willRefuseWrites:
   if (!isFenceInUse(from)) return [];
   const isSpared = hasWatchdog(from) && willRefuseWrites && mayBeBooting(from, group.now);
   return isSpared ? powerQuery(from, group.now) : powerOff(from);
+}
+
+/**
+ * Asks again whether the old primary is off, if a boot could make it accept writes. A partition hides that boot from
+ * the probes. A primary whose write fence is saved restarts fenced, so the usual failover waits for no query.
+ */
+export function powerRecheck({ nodes, status }: GroupFacts, from: NodeFacts): Effect[] {
+  if (from.off !== 'PoweredOff' || !isFenceInUse(from) || from.powerFence?.recheck !== undefined) return [];
+  const isPromoted = nodes.some(({ primary }) => primary !== undefined);
+  const restartsFenced =
+    lastSeenOf(status, from)?.refusesAlone === true && status.configNotSaved?.includes(from.name) !== true;
+  return isPromoted || restartsFenced ? [] : [{ kind: 'askWhetherOff', node: from.name, isRecheck: true }];
 }
 
 const needsProofOfOff = (node: NodeFacts): boolean =>

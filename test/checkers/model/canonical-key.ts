@@ -345,6 +345,7 @@ class KeyWriter {
     if (fence.isSending === true || fence.isInDoubt === true) this.#put('d');
     if (claim !== undefined) this.#put('c', claim.proof, this.#age(claim.at, tickMs));
     if (off !== undefined) this.#put('o', off);
+    if (fence.recheck !== undefined) this.#put('r', fence.recheck);
     if (endedAt === this.#state.world.now) this.#put('e');
     if (fence.offSince !== undefined) this.#put('s', fence.beliedAt === undefined ? 0 : 1);
   }

@@ -46,6 +46,17 @@ test('after a primary has died in a planned move, the next host waits until the 
   );
 });
 
+test('an unfenced primary that is powered on again behind a partition is not open when its standby is promoted', async () => {
+  const scope: ModelScope = { ...mutantWorld, events: 9, writes: 9 };
+  const path = 'failed over|power on a|pass|tick|tick|pull b|pass|tick|pass|power on b|pass'.split('|');
+  const lines: string[] = [];
+  await replay(scope, await rootsOf(scope), path, (line) => lines.push(line));
+  assert.deepEqual(
+    lines.filter((line) => line.startsWith('!!')),
+    [],
+  );
+});
+
 test('a standby that is promoted by hand between two distant looks starts no program before the lease has ended', async () => {
   const scope: ModelScope = {
     ...mutantWorld,

@@ -1,5 +1,5 @@
 import type { FenceAnswer, NodeObservation, Observation } from '../../../../reconcilers/facts/observation.ts';
-import { powerOf } from '../../../../reconcilers/fencing/fence-answers.ts';
+import { powerOf } from '../../../../reconcilers/fencing/fence-commands.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { FencePort } from '../../../ports/fence.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
