@@ -40,6 +40,7 @@ const explained: Readonly<Record<string, string>> = {
   'redis-checks.ts: redis-cli CONFIG SET *': 'a risky setting, each of which has a value in riskyValues',
   'controller-advice.ts: kubectl *': 'get pods',
   'adopt-command.ts: kubectl apply': "stores the group's spec",
+  'run-in-kubernetes.ts: kubectl port-forward understudy': 'opens a tunnel, and changes nothing',
   'resolve-secret.ts: systemctl start': "the controller's own service",
   'resolve-secret.ts: systemctl restart': "the controller's own service",
 };

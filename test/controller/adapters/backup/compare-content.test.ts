@@ -42,7 +42,12 @@ function nodeOf({ host, port }: RedisServer): GroupNode {
 async function compared(change: object = {}) {
   const [primaryRunId = '', replicaRunId = ''] = [await a.info('run_id'), await b.info('run_id')];
   const command = { primaryRunId, replicaRunId, signal: new AbortController().signal, ...change };
-  return compareContent(nodeOf(b), nodeOf(a), command);
+  const result = await compareContent(nodeOf(b), nodeOf(a), command);
+  if (result.state !== 'different') return result;
+  // The mean length of a random sample of the names, which have 2 to 8 bytes.
+  const { nameBytes = 0, ...exact } = result;
+  assert.ok(nameBytes >= 2 && nameBytes <= 8, `${nameBytes}`);
+  return exact;
 }
 
 test('equal keys are equal content, whatever their encoding', async () => {
