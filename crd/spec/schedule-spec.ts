@@ -2,6 +2,7 @@ import { Cron } from 'croner';
 import { z } from 'zod';
 import { attempt } from '../attempt.ts';
 import { checkText, type Fault, valueAt } from '../partial-check.ts';
+import { firstTimeAt, latestLocalTime, offsetsOf } from './zone-offsets.ts';
 
 export interface Schedule {
   /** Five fields, as in a crontab. */
@@ -104,12 +105,41 @@ export interface Due {
   readonly next: number;
 }
 
-/** The due times around `now`. undefined: the schedule has never been due, or never will be again. */
-export function dueAt({ schedule, timeZone }: Schedule, now: number): Due | undefined {
+/** The last run up to a time, and the first one after it (ms). */
+interface Runs {
+  readonly last: (time: number) => number | undefined;
+  readonly next: (time: number) => number | undefined;
+}
+
+/** A run whenever the clocks show a time of the schedule. */
+function matchingRuns({ schedule, timeZone }: Schedule): Runs {
   const cron = new Cron(schedule, { mode: '5-part', timezone: timeZone });
-  // The library excludes the given time itself, hence the extra millisecond.
-  const [at, before] = cron.previousRuns(2, new Date(now + 1));
-  const next = cron.nextRun(new Date(now));
-  if (at === undefined || before === undefined || next === null) return undefined;
-  return { at: at.getTime(), before: before.getTime(), next: next.getTime() };
+  return {
+    // The library excludes the given time itself, hence the extra millisecond.
+    last: (time) => cron.previousRuns(1, new Date(time + 1))[0]?.getTime(),
+    next: (time) => cron.nextRun(new Date(time))?.getTime(),
+  };
+}
+
+/** One run for each time of the schedule, even if daylight saving skips or repeats that time. */
+function singleRuns({ schedule, timeZone }: Schedule): Runs {
+  const localRuns = matchingRuns({ schedule, timeZone: 'UTC' });
+  const offsetAt = offsetsOf(timeZone);
+  const inZone = (findRun: Runs['next']) => (time: number) => {
+    const local = findRun(latestLocalTime(offsetAt, time));
+    return local === undefined ? undefined : firstTimeAt(offsetAt, local);
+  };
+  return { last: inZone(localRuns.last), next: inZone(localRuns.next) };
+}
+
+/** A schedule for every hour means an interval, which a change of the clocks must not stretch or shorten. */
+const everyHour = /^\s*(@hourly|\S+\s+(\*|0-23)(\/1)?\s)/i;
+
+/** The due times around `now`. undefined: the schedule has never been due, or never will be again. */
+export function dueAt(schedule: Schedule, now: number): Due | undefined {
+  const runs = everyHour.test(schedule.schedule) ? matchingRuns(schedule) : singleRuns(schedule);
+  const [at, next] = [runs.last(now), runs.next(now)];
+  if (at === undefined || next === undefined) return undefined;
+  const before = runs.last(at - 1);
+  return before === undefined ? undefined : { at, before, next };
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { checkAcross, valueAt } from '../partial-check.ts';
 import { timeZoneName, windowZone } from './schedule-spec.ts';
+import { clockChange, offsetsOf } from './zone-offsets.ts';
 
 const weekdays = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'] as const;
 
@@ -63,15 +64,6 @@ function waitMs({ days = [...weekdays], from, to }: Window, local: number): numb
   }
 }
 
-/** Returns a function that gives the zone's offset from UTC at a time, both in ms. */
-function offsetsOf(timeZone: string): (time: number) => number {
-  const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
-  return (time) => {
-    const [, sign, offset = '00:00'] = /GMT([+-])(\d\d:\d\d)/.exec(format.format(time)) ?? [];
-    return (sign === '-' ? -1 : 1) * sinceMidnightMs(offset);
-  };
-}
-
 /**
  * The first time (ms), from `start` on, at which the zone's clocks show a time within the window. So an hour
  * that daylight saving skips is in no window, and one that it repeats counts twice.
@@ -79,13 +71,8 @@ function offsetsOf(timeZone: string): (time: number) => number {
 export function nextOpenTime(window: Window, start: number): number {
   const offsetAt = offsetsOf(windowZone(window.timeZone));
   const offset = offsetAt(start);
-  let [before, after] = [start, start + waitMs(window, start + offset)];
-  if (offsetAt(after) === offset) return after;
-  // The clocks change on the way: find that moment, and count again from there.
-  while (after - before > 1) {
-    const middle = Math.floor((before + after) / 2);
-    if (offsetAt(middle) === offset) before = middle;
-    else after = middle;
-  }
-  return nextOpenTime(window, after);
+  const opens = start + waitMs(window, start + offset);
+  if (offsetAt(opens) === offset) return opens;
+  // The clocks change on the way: count again from that moment.
+  return nextOpenTime(window, clockChange(offsetAt, start, opens));
 }
