@@ -9,6 +9,8 @@ import type { SecretsPort } from './secrets.ts';
 export interface KubeChoice {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
+  /** Shows text on stderr: a login plugin's prompts, and the cluster that is about to be changed. */
+  readonly inform?: ((text: string) => void) | undefined;
 }
 
 /** The command-line options that select a group. Only controller/commands/access interprets them. */
@@ -90,6 +92,8 @@ export interface GroupAccess {
   record(): Promise<RecordedStatus>;
   /** Calls `onChange` whenever spec, requests or status may have changed. Returns a function that stops it. */
   watch(onChange: () => void): () => void;
+  /** Names the group's cluster to the user, once. Writes through this interface do so themselves. */
+  readonly announceChange?: () => void;
   /** Changes all given fields or none. Resolves with whether anything changed. */
   editSpec(edit: SpecEdit): Promise<boolean>;
   /** Edits the group's YAML text, and resolves with whether it changed. Absent: the store keeps no text. */

@@ -150,8 +150,11 @@ function toSlack(message: Message, url: URL): HttpRequest {
 const colours = { info: 0x2f81f7, warning: 0xd29922, critical: 0xda3633, resolved: 0x2da44e } as const;
 
 /** https://discord.com/developers/docs/resources/webhook#execute-webhook */
-function toDiscord(message: Message, url: URL): HttpRequest {
+function toDiscord(message: Message, webhook: URL): HttpRequest {
   const { state, severity, text, time } = message;
+  const url = new URL(webhook);
+  // Without this, Discord also answers with success for a message that it does not save.
+  url.searchParams.set('wait', 'true');
   return jsonPost(url, {
     embeds: [
       {
