@@ -148,11 +148,12 @@ export const serviceSchemas: Readonly<Record<ServiceName, ServiceSchema>> = {
     secrets: { urlFrom: '/services/T/B/X' },
   },
   discord: {
-    path: /^\/api\/webhooks\/1\/token$/,
+    // Without `wait=true`, Discord also answers with success for a message that it does not save.
+    path: /^\/api\/webhooks\/1\/token\?thread_id=7&wait=true$/,
     contentType: json,
     body: discord,
-    answer: { status: 204, text: '' },
-    secrets: { urlFrom: '/api/webhooks/1/token' },
+    answer: { status: 200, text: '{"id":"1","channel_id":"7"}' },
+    secrets: { urlFrom: '/api/webhooks/1/token?thread_id=7' },
   },
   telegram: {
     path: /^\/bot123:ABC-def\/sendMessage$/,
