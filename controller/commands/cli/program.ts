@@ -142,6 +142,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
       group,
       masker: terminal.masker,
       warn,
+      inform: (text: string) => terminal.err(text),
       stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
     };
   };

@@ -1,10 +1,19 @@
+import { once } from 'node:events';
 import type { Cluster, User } from '@kubernetes/client-node';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Stopwatch } from '../../leadership/leadership.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
 import { ConnectionPools } from './connection-pools.ts';
-import { HttpMethod, IsomorphicFetchHttpLibrary, KubeConfig, RequestContext, Watch } from './kube-library.ts';
+import {
+  HttpMethod,
+  IsomorphicFetchHttpLibrary,
+  type KubeConfig,
+  RequestContext,
+  Watch,
+} from './kube-library.ts';
+import { chooseCluster } from './kubeconfig.ts';
+import { LoginPlugin } from './login-plugin.ts';
 
 /** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
 export const PatchType = {
@@ -55,6 +64,11 @@ interface AccessOptions {
   readonly context?: string | undefined;
   readonly timeoutMs?: number;
   readonly note?: CallListener;
+  /**
+   * Shows a login plugin's prompts to a person, who may take any time over them: a request's timeout then starts
+   * after the login. Absent: the timeout includes the login, because a write must not outlast the Lease.
+   */
+  readonly showLogin?: ((text: string) => void) | undefined;
 }
 
 const defaultTimeoutMs = 5_000;
@@ -71,13 +85,14 @@ export class KubeAccess {
   readonly #server: string;
   readonly #timeoutMs: number;
   readonly #onCall: CallListener;
+  readonly #waitsForLogin: boolean;
   readonly #library = new IsomorphicFetchHttpLibrary();
   /** Namespace that the credentials belong to: the pod's own, or the context's. */
   readonly namespace: string | undefined;
 
   constructor(
     config: KubeConfig,
-    { timeoutMs = defaultTimeoutMs, note = () => undefined }: AccessOptions = {},
+    { timeoutMs = defaultTimeoutMs, note = () => undefined, showLogin }: AccessOptions = {},
   ) {
     const server = config.getCurrentCluster()?.server;
     if (server === undefined)
@@ -90,28 +105,21 @@ export class KubeAccess {
     this.#server = server.replace(/\/$/, '');
     this.#timeoutMs = timeoutMs;
     this.#onCall = note;
+    this.#waitsForLogin = showLogin !== undefined;
     this.namespace = config.getContextObject(config.getCurrentContext())?.namespace;
   }
 
   /** Uses the given kubeconfig, else kubectl's, else the pod's service account. Throws UnderstudyError. */
   static from(kubeconfig: string | undefined, options: AccessOptions = {}): KubeAccess {
-    const config = new KubeConfig();
-    try {
-      if (kubeconfig === undefined) config.loadFromDefault();
-      else config.loadFromFile(kubeconfig);
-    } catch (cause) {
-      const message = `${kubeconfig ?? 'the default kubeconfig'} cannot be read. Fix its path, permissions or content.`;
-      throw new UnderstudyError('BadUsage', message, { cause });
-    }
-    const { context } = options;
-    const names = config.getContexts().map(({ name }) => name);
-    if (context !== undefined && !names.includes(context))
-      throw new UnderstudyError(
-        'BadUsage',
-        `The kubeconfig has no context ${context}, only: ${names.join(', ')}.`,
-      );
-    if (context !== undefined) config.setCurrentContext(context);
+    const { config, plugin } = chooseCluster(kubeconfig, options.context);
+    if (plugin !== undefined) config.addAuthenticator(new LoginPlugin(plugin, options.showLogin));
     return new KubeAccess(config, options);
+  }
+
+  /** Names the cluster for a person, without any credentials in its URL. */
+  get description(): string {
+    const { origin, pathname } = new URL(this.#server);
+    return `the context ${this.#config.getCurrentContext()} (${origin}${pathname.replace(/^\/$/, '')})`;
   }
 
   get peers(): { readonly cluster: Cluster | null; readonly user: User | null } {
@@ -124,6 +132,8 @@ export class KubeAccess {
     const { givenUp } = this.#connections;
     const note = (code: string): void =>
       this.#onCall({ method: call.method, resource: resourceOf(call.path), code });
+    const prepared = this.#prepare(call);
+    if (this.#waitsForLogin) await Promise.allSettled([prepared]);
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
     // A stall of this process extends only the default timeout of a read, because a write must not outlast the Lease.
@@ -131,7 +141,7 @@ export class KubeAccess {
     // A timeout closes only this connection: a late answer, as from a slow webhook, says nothing about the others.
     const cancel = (ignoresStalls ? deadline.ignoreStalls() : deadline).onExpiry(() => request.abort());
     try {
-      const { status, text } = await this.#send(call, request.signal).finally(cancel);
+      const { status, text } = await this.#send(prepared, request.signal).finally(cancel);
       note(String(status));
       if (status < 200 || status > 299) throw faultOfAnswer(status, text, what);
       return JSON.parse(text) as T;
@@ -209,7 +219,8 @@ export class KubeAccess {
     }
   }
 
-  async #send(call: ApiCall, signal: AbortSignal): Promise<{ status: number; text: string }> {
+  /** Builds a request with its credentials, for which a login plugin may have to run. */
+  async #prepare(call: ApiCall): Promise<RequestContext> {
     const { method, path, query = {}, body, patch, accept = 'application/json' } = call;
     const url = new URL(this.#server + path);
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
@@ -222,8 +233,18 @@ export class KubeAccess {
       context.setHeaderParam('Content-Type', patch ?? 'application/json');
       context.setBody(JSON.stringify(body));
     }
-    context.setSignal(signal);
     await this.#config.applySecurityAuthentication(context);
+    return context;
+  }
+
+  async #send(
+    prepared: Promise<RequestContext>,
+    signal: AbortSignal,
+  ): Promise<{ status: number; text: string }> {
+    const context = await Promise.race([prepared, once(signal, 'abort').then(() => undefined)]);
+    if (context === undefined)
+      throw new ApiFault('Unavailable', 'The request was not sent, because the login did not finish in time');
+    context.setSignal(signal);
     const response = await this.#library.send(context).toPromise();
     return { status: response.httpStatusCode, text: await response.body.text() };
   }

@@ -30,12 +30,13 @@ import { repeat } from '../repeat.ts';
 import { revertingTool, secretOwner } from './gitops-tools.ts';
 
 type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
+type Patch = (path: string, body: object) => Promise<void>;
 
 /** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */
 const rewatchMs = 500;
 
-export const apiFor = ({ kubeconfig, context }: KubeChoice): KubeAccess =>
-  KubeAccess.from(kubeconfig, { context });
+export const apiFor = ({ kubeconfig, context, inform }: KubeChoice): KubeAccess =>
+  KubeAccess.from(kubeconfig, { context, showLogin: inform });
 
 /** Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
@@ -46,6 +47,15 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
   const { name } = found.metadata;
   const path = `${collection}/${name}`;
   const get = (): Promise<KubeObject> => callApi(api, { method: 'GET', path });
+  let isAnnounced = false;
+  const announceChange = (): void => {
+    if (!isAnnounced) choice.inform?.(`Changing ${namespace}/${name} in ${api.description}.\n`);
+    isAnnounced = true;
+  };
+  const patch: Patch = async (target, body) => {
+    announceChange();
+    await callApi(api, { method: 'PATCH', path: target, body, patch: PatchType.Merge });
+  };
   return {
     ...baseAccess(api, choice, found),
     ...effectiveGroup(found),
@@ -59,6 +69,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
           .watch(collection, { fieldSelector: `metadata.name=${name}` }, { onEvent, signal })
           .catch(onEvent);
       }),
+    announceChange,
     editSpec: async (edit) => {
       const object = await get();
       const { primary, paused = false } = object.spec as SpecEdit;
@@ -67,7 +78,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
       const { document } = readGroupObject({ ...object, spec: { ...(object.spec as SpecEdit), ...edit } });
       if (!document.ok)
         throw new UnderstudyError('EditFailed', `${namespace}/${name} was not changed: ${document.problem}`);
-      await patch(api, path, { spec: edit });
+      await patch(path, { spec: edit });
       return true;
     },
     request: (annotation, edit) =>
@@ -77,9 +88,9 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
         const after = edit(before);
         if (after === before) return;
         const changed = { [annotation]: after === '' ? null : after };
-        await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
+        await patch(path, { metadata: { resourceVersion, annotations: changed } });
       }),
-    writableSecret: async (source) => writableKey(api, namespace, source),
+    writableSecret: async (source) => writableKey(api, patch, namespace, source),
     revertedBy: async (edit) => revertingTool(await get(), edit),
     close: () => undefined,
   };
@@ -190,11 +201,12 @@ function effectiveGroup(object: KubeObject): Pick<GroupAccess, 'group' | 'specPr
   return { group: withSpec(object, lastValidSpec) ?? groupOf(object), specProblem: document.problem };
 }
 
-async function patch(api: KubeAccess, path: string, body: object): Promise<void> {
-  await callApi(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
-}
-
-function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSource): WritableSecret {
+function writableKey(
+  api: KubeAccess,
+  patch: Patch,
+  namespace: string,
+  { secret }: SecretSource,
+): WritableSecret {
   if (secret === undefined)
     throw new UnderstudyError('NotSupported', 'In a cluster, secrets must come from {secret: {name, key}}.');
   const path = `/api/v1/namespaces/${namespace}/secrets/${secret.name}`;
@@ -217,7 +229,7 @@ function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSourc
           `${found.owner} manages ${location}, and would bring the old password back, so nothing was changed. Change the password ${found.place}: the controller then rotates it on the nodes.`,
         );
     },
-    write: (value) => patch(api, path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
+    write: (value) => patch(path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
   };
 }
 

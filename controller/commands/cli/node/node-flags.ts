@@ -25,8 +25,9 @@ export function addNodeCommands(program: Command, { terminal, runOnGroup }: Fram
       .option('--accept-new-host-key', 'trust the SSH host key on first use; a changed key is still rejected')
       .action(async ({ data, ...flags }: NodeOptions & { data?: string }) => {
         const { nodeCommand } = await import('./node-command.ts');
-        await runOnGroup(flags, (access) =>
-          nodeCommand(terminal, access, how, { ...flags, dataFolder: data }),
-        );
+        await runOnGroup(flags, (access) => {
+          access.announceChange?.();
+          return nodeCommand(terminal, access, how, { ...flags, dataFolder: data });
+        });
       });
 }
