@@ -1,7 +1,9 @@
 import http from 'node:http';
+import { createSecureContext } from 'node:tls';
 import { Agent, EnvHttpProxyAgent } from 'undici';
 import { redactReply } from '../../ports/secret.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
+import { systemAuthorities } from '../tls/certificate-chain.ts';
 
 export class S3Refusal extends Error {
   readonly status: number;
@@ -56,9 +58,14 @@ export function s3Fetch(idleMs: number, secrets: readonly string[], closed: Abor
  */
 function connections(): Agent | EnvHttpProxyAgent {
   const { proxyEnv: env } = (http.globalAgent as { options?: http.AgentOptions }).options ?? {};
-  if (env === undefined) return new Agent({ allowH2: false });
+  // One context for all connections, since each would take tens of milliseconds to parse the authorities.
+  const trust = { secureContext: createSecureContext({ ca: systemAuthorities() }) };
+  if (env === undefined) return new Agent({ allowH2: false, connect: trust });
   return new EnvHttpProxyAgent({
     allowH2: false,
+    connect: trust,
+    requestTls: trust,
+    proxyTls: trust,
     // Also for http://, since some proxies offer nothing but tunnels.
     proxyTunnel: true,
     httpProxy: env.http_proxy ?? env.HTTP_PROXY ?? '',

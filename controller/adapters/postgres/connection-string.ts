@@ -3,6 +3,7 @@ import { type ConnectionOptions, checkServerIdentity, type SecureVersion } from 
 import { attempt, codeOf } from '../../ports/error-code.ts';
 import { splitAt } from '../../ports/files/split-at.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { systemAuthorities } from '../tls/certificate-chain.ts';
 import { flawOf } from './keywords.ts';
 import { type ConnectionParameters, protectionOf, requestedSslMode } from './protection.ts';
 
@@ -170,10 +171,11 @@ export async function tlsAttempts(
     maxVersion: tlsVersion(parameters.ssl_max_protocol_version),
     passphrase: parameters.sslpassword,
   };
-  const verifyFull: ConnectionOptions = {
+  const verifyFull = (): ConnectionOptions => ({
     ...files,
+    ca: ca ?? systemAuthorities(),
     checkServerIdentity: (_address, certificate) => checkServerIdentity(host, certificate),
-  };
+  });
   const anyName = { ...files, rejectUnauthorized: ca !== undefined, checkServerIdentity: () => undefined };
   switch (mode) {
     case 'allow':
@@ -186,9 +188,9 @@ export async function tlsAttempts(
       return [{ ...files, rejectUnauthorized: false }];
     case 'verify-ca':
       // Anybody can get a certificate from a public CA, so without a CA of its own the name is checked too.
-      return [ca === undefined ? verifyFull : anyName];
+      return [ca === undefined ? verifyFull() : anyName];
     case 'verify-full':
-      return [verifyFull];
+      return [verifyFull()];
     default:
       throw invalidString(
         'gets an unknown sslmode from PGSSLMODE. Use disable, allow, prefer, require, verify-ca or verify-full.',
