@@ -133,6 +133,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     if (!warned.has(warning)) terminal.err(`Warning: ${warning}\n`);
     warned.add(warning);
   };
+  const inform = (text: string): void => terminal.err(text);
   const choice = () => {
     const { file, group, stateDir, databaseFrom } = program.opts<Partial<GroupChoice>>();
     return {
@@ -142,7 +143,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
       group,
       masker: terminal.masker,
       warn,
-      inform: (text: string) => terminal.err(text),
+      inform,
       stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
     };
   };

@@ -35,8 +35,14 @@ type Patch = (path: string, body: object) => Promise<void>;
 /** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */
 const rewatchMs = 500;
 
-export const apiFor = ({ kubeconfig, context, inform }: KubeChoice): KubeAccess =>
-  KubeAccess.from(kubeconfig, { context, showLogin: inform });
+/** Each command has its own `inform`, and one choice of cluster. */
+const clientsOfCommands = new WeakMap<NonNullable<KubeChoice['inform']>, KubeAccess>();
+
+/** A command keeps its client, so that the user logs in once, and an edit of the kubeconfig does not redirect it. */
+export function apiFor({ kubeconfig, context, inform }: KubeChoice): KubeAccess {
+  const connect = (): KubeAccess => KubeAccess.from(kubeconfig, { context, showLogin: inform });
+  return inform === undefined ? connect() : clientsOfCommands.getOrInsertComputed(inform, connect);
+}
 
 /** Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {

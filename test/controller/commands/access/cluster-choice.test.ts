@@ -62,3 +62,10 @@ test("a command shows its login plugin's output, and quotes it in its result", a
   assert.equal(stderr, 'Run: cloud login\n');
   assert.match(String(message), /login plugin sh exited with 1.*"Run: cloud login"\.$/);
 });
+
+test('a command logs in once, although it reads the cluster a second time after an error', async (t) => {
+  const script = `echo 'Confirm the login' >&2; echo '{"status": {"token": "granted"}}'`;
+  const { flags } = await staging(t, { exec: { command: 'sh', args: ['-c', script] } });
+  const { stderr } = await jsonOf(['status', ...flags.with(-1, 'absent')], [3]);
+  assert.equal(stderr, 'Confirm the login\n');
+});
