@@ -142,7 +142,8 @@ export const commandTable: Readonly<Record<string, Row>> = {
     const result = await group.committing({ primary: 'b' }, () => run(group, 'switchover b --wait'));
     assert.partialDeepStrictEqual(result, { outcome: 'done', to: 'b', revertedBy: group.deployment.tool });
     const source = group.deployment.tool === 'understudy apply' ? 'that file' : 'Git';
-    assert.match(String(result.stderr), new RegExp(`^Warning: .* set spec\\.primary to b in ${source}\\.`));
+    const warning = new RegExp(`^(Changing .*\\n)?Warning: .* set spec\\.primary to b in ${source}\\.`);
+    assert.match(String(result.stderr), warning);
     await botsOn(group, 'b');
   },
   events: async (group) => {
