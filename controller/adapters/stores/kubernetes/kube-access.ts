@@ -3,6 +3,7 @@ import type { Cluster, User } from '@kubernetes/client-node';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Stopwatch } from '../../leadership/leadership.ts';
 import { Deadline } from '../../time/deadline.ts';
+import { firstSettled } from '../../time/first-settled.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
 import { ConnectionPools } from './connection-pools.ts';
 import {
@@ -241,7 +242,8 @@ export class KubeAccess {
     prepared: Promise<RequestContext>,
     signal: AbortSignal,
   ): Promise<{ status: number; text: string }> {
-    const context = await Promise.race([prepared, once(signal, 'abort').then(() => undefined)]);
+    const timedOut = once(signal, 'abort').then(() => undefined);
+    const context = await firstSettled([prepared, timedOut]);
     if (context === undefined)
       throw new ApiFault('Unavailable', 'The request was not sent, because the login did not finish in time');
     context.setSignal(signal);
