@@ -103,7 +103,7 @@ export const commandTable: Readonly<Record<string, Row>> = {
     assert.deepEqual([result.outcome, result.revertedBy], ['done', undefined]);
     // The sync sets `paused: false`.
     await group.sync();
-    assert.equal((await run(group, 'switchover b', [3])).reason, 'Paused');
+    assert.equal((await run(group, 'switchover b --wait', [3])).reason, 'Paused');
     const { generation } = await group.access.record();
     await group.until(({ observedGeneration = 0 }) => observedGeneration >= generation);
     assert.ok(isTrue(await statusOf(group), 'Paused'));
@@ -142,8 +142,7 @@ export const commandTable: Readonly<Record<string, Row>> = {
     const result = await group.committing({ primary: 'b' }, () => run(group, 'switchover b --wait'));
     assert.partialDeepStrictEqual(result, { outcome: 'done', to: 'b', revertedBy: group.deployment.tool });
     const source = group.deployment.tool === 'understudy apply' ? 'that file' : 'Git';
-    const warning = new RegExp(`^(Changing .*\\n)?Warning: .* set spec\\.primary to b in ${source}\\.`);
-    assert.match(String(result.stderr), warning);
+    assert.match(String(result.stderr), new RegExp(`^Warning: .* set spec\\.primary to b in ${source}\\.`));
     await botsOn(group, 'b');
   },
   events: async (group) => {
