@@ -85,7 +85,7 @@ export async function checkRotation(access: GroupAccess): Promise<string[]> {
   if ((await access.record()).status.passwordRotation === undefined) return [];
   if (access.group.spec.paused || !(await access.isControllerRunning()))
     return [
-      'a password rotation is unfinished: the previous password is revoked, so every client needs the new one',
+      'a password rotation is unfinished: the previous password is revoked, so every client needs the new one, whose file is kept',
     ];
   throw new UnderstudyError(
     'EditFailed',

@@ -95,14 +95,16 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ({ name }) => `${name} has left the spec and is unreachable, so it keeps its installation.`,
     );
     const machines = await machinesOf(sshGroup, logins);
+    const rotation =
+      unfinishedTeardown() === undefined ? await usingGroup(choiceOf(removal), checkRotation) : [];
     const changes = [
       ...removed.changes,
       ...(await leaveGit(removal, machines)),
       ...(await leaveDatabase(removal, machines)),
-      await releaseGroup(removal),
+      releaseGroup(removal, rotation),
       ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval({ ...removal, resets }, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
-      await fileRemoval(removal, names),
+      await fileRemoval(removal, names, rotation.length > 0),
     ];
     const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return withAdvice(
@@ -152,9 +154,8 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
 }
 
 /** Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's file. */
-async function releaseGroup(removal: Teardown): Promise<Change> {
+function releaseGroup(removal: Teardown, notes: readonly string[]): Change {
   const { file, group, stateDir, record, primary, others } = removal;
-  const notes = unfinishedTeardown() === undefined ? await usingGroup(choiceOf(removal), checkRotation) : [];
   const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
@@ -194,8 +195,11 @@ async function releaseGroup(removal: Teardown): Promise<Change> {
 async function fileRemoval(
   { file, group: { spec }, others }: Teardown,
   names: readonly string[],
+  isRotating: boolean,
 ): Promise<Change> {
-  const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];
+  // After an unfinished rotation, clients may still need the new password from its file.
+  const password = isRotating ? undefined : spec.redis.auth?.passwordFrom;
+  const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, password];
   const inUse = JSON.stringify(others);
   const secrets = (await Promise.all(sources.map((source) => secretFile(source))))
     .flatMap((secret) => secret ?? [])
