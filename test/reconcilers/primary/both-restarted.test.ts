@@ -102,7 +102,7 @@ test('a primary that has loaded nothing awaits its standby, even if status is fr
   const nodes = { ct100, ct101: { redis: { state: 'refused' }, recorded: { inSync: true } } as const };
   const before = groupOf({ status: { ...status, primaryLastSeen: empty }, nodes });
   const { blocked } = decidePrimary(withMemory(before, noteProbe(before)));
-  assert.match(blocked?.step ?? '', /^If ct101 will not return, .*accept-data-of ct100$/);
+  assert.match(blocked?.more ?? '', /^If ct101 will not return, .*accept-data-of ct100$/);
 });
 
 test('a pod that has stopped cleanly waits for no standby', () => {
