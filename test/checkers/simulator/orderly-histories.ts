@@ -1,9 +1,12 @@
 /** Histories in which nothing crashes and no message is lost: only clean stops, starts, pauses, commands and printed advice. */
+
 import * as fc from 'fast-check';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { commandKinds } from './commands.ts';
 import type { FaultKind } from './faults.ts';
 import { rules } from './judge.ts';
 import type { Scenario, ScenarioEvent } from './scenario.ts';
+import { shippedSetting, specOf } from './setting.ts';
 import { type SetupChoice, type ShippedSetup, setupOf, shippedSetups } from './setups.ts';
 import { type RunOptions, type RunResult, Simulation } from './simulation.ts';
 
@@ -16,7 +19,10 @@ export interface OrderlyHistory {
   readonly setup: ShippedSetup;
   /** Draws the load, the programs and the network's delays. */
   readonly seed: number;
+  /** The nodes begin with an AOF. Otherwise the controller turns it on, as the shipped spec asks. */
   readonly hasAof: boolean;
+  /** The spec asks for no AOF, so nodes that begin without one keep only snapshots. */
+  readonly declinesAof?: boolean;
   readonly loadMs: number;
   readonly saveMs: number;
   /** Apart from `advice` steps, the operator answers no question until every node is back. */
@@ -106,8 +112,13 @@ const otherRules = rules.filter((rule) => !['kept', 'programs', 'S1', 'S9'].incl
 /** How long (s) the last stop may take to begin. */
 const stopHookSeconds = 65;
 
+function specWithoutAof(seed: number, setup: ShippedSetup): FailoverGroup['spec'] {
+  const spec = specOf(shippedSetting(seed, setup));
+  return { ...spec, redis: { ...spec.redis, config: {} } };
+}
+
 export function playOrderly(
-  { setup, seed, hasAof, loadMs, saveMs, isPatient, stopsWatchdogFirst = false, steps }: OrderlyHistory,
+  { setup, seed, hasAof, loadMs, saveMs, isPatient, steps, ...rest }: OrderlyHistory,
   { except = [], ...options }: Pick<RunOptions, 'report' | 'except'> = {},
 ): Promise<RunResult> {
   let at = 0;
@@ -121,8 +132,9 @@ export function playOrderly(
     appendOnly: hasAof ? ['a', 'b'] : [],
     loadMs,
     saveMs,
-    stopsWatchdogFirst,
+    stopsWatchdogFirst: rest.stopsWatchdogFirst === true,
     messageFaults: 0,
+    ...(rest.declinesAof === true && { shipped: specWithoutAof(seed, setup) }),
   };
   const scenario: Scenario = {
     name: 'orderly',

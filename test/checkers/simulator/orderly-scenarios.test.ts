@@ -87,6 +87,7 @@ test('the rule fails when a crash loses writes', async () => {
   const { rule } = await playOrderly({
     ...usual,
     setup: 'third-machine',
+    declinesAof: true,
     steps: [step(10, 'stopRedis', 'b', 8), step(5, 'power', 'a', 5)],
   });
   assert.equal(rule, 'kept');
