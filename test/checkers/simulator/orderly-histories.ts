@@ -83,6 +83,7 @@ export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc
       setup: fc.constantFrom(...shippedSetups),
       seed: fc.noShrink(fc.nat({ max: 9_999 })),
       hasAof: fc.boolean(),
+      declinesAof: fc.boolean(),
       loadMs: fc.constantFrom(0, 1_500, 25_000),
       saveMs: fc.constantFrom(250, 3_000, 25_000),
       // An early answer leaves less to check.
