@@ -58,13 +58,17 @@ export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
 }
 
 /**
- * Handles a standby that was promoted by hand and written to. undefined: there is none, so the recorded primary stays.
+ * Handles a standby that was promoted unseen and written to. undefined: there is none, so the recorded primary stays.
  */
 function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
-  if (data === undefined || transition !== undefined) return undefined;
+  if (data === undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
+  // A handover may have promoted its target before the old primary restarted. An RDB shows that by its replication ID
+  // (`isStale`), but an AOF has none.
+  const mayHaveHandedOver = wasAway && data.previousReplicationId === undefined;
+  if (transition !== undefined && !(isPlanned(transition) && mayHaveHandedOver)) return undefined;
   // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came too late.
   const wasFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.
@@ -80,7 +84,9 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const { node, writers } = first;
   // Adopt the standby only if it alone has accepted writes (`branch`). Otherwise wait for a comparison or an operator.
   if (writers === 'branch' && second === undefined)
-    return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
+    return (
+      operatorChoice(group) ?? { kind: 'node', node, ...(node !== transition?.to && { adopted: 'byHand' }) }
+    );
   const finding = writers === 'pending' ? promotedMeanwhile(node, name) : undecidedSplit(group);
   return operatorChoice(group) ?? { kind: 'none', finding };
 }
