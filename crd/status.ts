@@ -180,7 +180,7 @@ const preservedSchema = recordOf('A preserved snapshot of diverged data', {
   ),
   bytes: bytes.describe('Size of the preserved snapshot'),
   epoch: epoch.describe('The epoch in which the snapshot was preserved'),
-  pruning: flag('Has no effect: a preserved snapshot is never deleted to make room'),
+  pruning: flag('Its disk is short, so it is deleted if a new comparison finds nothing to restore'),
   comparison: comparisonSchema.optional(),
   precaution: flag('It holds the files of a node that crashed, and no write is known to be lost'),
   pendingUntil: time

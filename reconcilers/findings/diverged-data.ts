@@ -66,7 +66,8 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const { node, path, comparison, onController } = snapshot;
   const id = keptId(snapshot);
   const comparisonNote = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-  const place = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${comparisonNote}`;
+  const end = hasNothingToRestore(snapshot) ? 'you dismiss it or its disk runs short' : 'you dismiss it';
+  const place = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until ${end}.${comparisonNote}`;
   const dismiss = understudy(group, 'dismiss', id);
   if (hasNothingToRestore(snapshot)) {
     const fact = `The newest snapshot of ${node} has nothing to restore.`;

@@ -17,6 +17,7 @@ import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { lacksRoom, wouldCrowdOutRedis } from '../facts/replication/snapshot-room.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
@@ -25,7 +26,6 @@ import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isGivenUp, nodesInQuestion } from './snapshot-question.ts';
-import { lacksRoom, wouldCrowdOutRedis } from './snapshot-room.ts';
 
 type Preserve = EffectOf<'preserve'>;
 

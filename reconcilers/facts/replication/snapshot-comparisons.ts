@@ -13,6 +13,7 @@ import type { Situation } from '../situation.ts';
 import { instantOf, offWall, pastInstantOf, stamp, type Wall } from '../time/wall-clock.ts';
 import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
+import { isOnShortDisk } from './snapshot-room.ts';
 
 /**
  * A new snapshot is "pending" (not reported) while it awaits its comparison, up to this time and this many failures.
@@ -29,7 +30,8 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   const reports = group.reports.snapshotReports;
   const restoredAt = lastRestoreAt(group);
   const all = preservedCopies(group);
-  return all.map(({ pendingUntil: recordedUntil, ...snapshot }) => {
+  return all.map(({ pendingUntil: recordedUntil, pruning: _recorded, ...stored }) => {
+    const snapshot = isInTheWay(group, stored) ? { ...stored, pruning: true } : stored;
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
     const isNew = reports !== undefined && isJustPreserved(group, snapshot, all);
     const pendingUntil = isNew ? stamp(wall, now + maxPendingMs) : recordedUntil;
@@ -53,6 +55,15 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
     return isAwaited && !isFinal(compared) ? { ...compared, pendingUntil } : compared;
   });
 }
+
+/**
+ * True if the snapshot had nothing to restore, and takes the room of its node's next one. It is then compared again,
+ * and deleted if that still holds. One that is ahead of the primary stays: its extra writes may be lost deletions.
+ */
+const isInTheWay = (group: GroupFacts, snapshot: PreservedSnapshot): boolean =>
+  hasNothingToRestore(snapshot) &&
+  isOnShortDisk(nodeOf(group, snapshot.node), snapshot) &&
+  !isAheadOfPrimary(group, snapshot);
 
 /**
  * True if the snapshot comes from a copy that has just finished. Only such a one becomes pending, and so may
@@ -95,9 +106,14 @@ export function lastRestoreAt({
   return Math.max(0, ...times.filter((time) => time <= now));
 }
 
-/** True if the snapshot has no final result yet, or a restore has changed the primary's keys since the comparison. */
+/**
+ * True if the snapshot has no final result yet, its room is needed, or a restore has changed the primary's keys since
+ * the comparison.
+ */
 export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
-  !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
+  !isFinal(snapshot) ||
+  snapshot.pruning === true ||
+  instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
 /** Whether the result is final. `Redundant` is not: unless the snapshot is deleted at once, it is compared again. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
@@ -151,7 +167,8 @@ function resultOf(
   if (content.isIncomplete) return 'Incomplete';
   if (content.missingKeys + content.changedKeys > 0) return 'KeysDiffer';
   if (content.hasOtherFunctions) return 'FunctionsDiffer';
-  // Never call a reported snapshot redundant: status has promised that it stays until it is dismissed.
+  if (snapshot.pruning === true) return 'Redundant';
+  // Status has promised that a reported snapshot stays while its disk has room.
   if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
   // The primary has extra keys. They are new writes, unless it lost their deletion, which only this snapshot would

@@ -12,6 +12,7 @@ import {
 import type { Overrides } from '../../../../reconcilers/facts/situation.ts';
 import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
 import { wallNow } from '../../../ports/clock.ts';
 import { errorText } from '../../../ports/error-code.ts';
@@ -75,9 +76,11 @@ export class SnapshotPoller implements Poller {
   }: Omit<PassContext, 'memory'>): Pick<Observation, 'snapshotReports'> {
     const group: PolledGroup = { spec, status, nodes, overrides, wall };
     const { preserved = [], currentPrimary = '' } = status;
-    this.#attempts = this.#attempts.filter((entry) => preserved.some((one) => isSameSnapshot(one, entry)));
+    const open = preserved.filter((one) => needsComparison(one, this.#restoredAt(group), wall));
+    // This also forgets a result that status has recorded as final, so that no later deletion relies on it.
+    this.#attempts = this.#attempts.filter((entry) => open.some((one) => isSameSnapshot(one, entry)));
     if (this.#running !== undefined) this.#abortIfOutdated(group, seen);
-    else if (preserved.length > 0) this.#startNext(group, seen);
+    else if (open.length > 0) this.#startNext(group, open, seen);
     if (group.nodes.get(currentPrimary)?.compareSnapshot === undefined) return {};
     return {
       snapshotReports: this.#attempts.map(({ node, path, failures, proof }) => ({
@@ -118,15 +121,16 @@ export class SnapshotPoller implements Poller {
     if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.#running?.job.cancel();
   }
 
-  #startNext(group: PolledGroup, seen: Observation): void {
+  #startNext(group: PolledGroup, open: readonly PreservedSnapshot[], seen: Observation): void {
     const { status } = group;
     const view = primaryIn(status, seen);
     const compareSnapshot = group.nodes.get(status.currentPrimary ?? '')?.compareSnapshot;
     if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
     const basis = this.#basisOf(group, view);
-    for (const snapshot of status.preserved ?? []) {
-      if (!needsComparison(snapshot, this.#restoredAt(group), group.wall)) continue;
-      if (!isAvailable(snapshot, view, seen)) continue;
+    // Of the snapshots whose room is needed, the oldest goes first.
+    const pruned = open.filter(({ pruning }) => pruning).reverse();
+    for (const snapshot of [...open.filter(({ pruning }) => !pruning), ...pruned]) {
+      if (!isAvailable(snapshot, view, seen) && !isRoomAwaited(snapshot, status)) continue;
       const of = this.#attemptsOf(snapshot);
       if (this.#running !== undefined || this.#lifetime.clock.now() < of.dueAt) continue;
       const nodes = [...group.nodes.values()];
@@ -139,7 +143,7 @@ export class SnapshotPoller implements Poller {
         });
       // Delete the snapshot only once status shows the result of this very comparison.
       else if (
-        isPending(snapshot) &&
+        (isPending(snapshot) || snapshot.pruning === true) &&
         snapshot.comparison?.result === 'Redundant' &&
         snapshot.comparison.time === of.proof.content.time
       )
@@ -193,6 +197,11 @@ function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryV
   const redis = nodes.find(({ name }) => name === currentPrimary)?.redis;
   return redis?.state === 'answers' && redis.role === 'primary' ? redis : undefined;
 }
+
+/** True if the snapshot's node cannot become a replica again before the snapshot has made room for a new one. */
+const isRoomAwaited = ({ node, pruning }: PreservedSnapshot, { findings = [] }: Status): boolean =>
+  pruning === true &&
+  findings.some(({ reason, subject }) => reason === Reason.PreserveImpossible && subject === node);
 
 /**
  * Whether the snapshot can be read, and its node is a replica of the primary again. If it were deleted

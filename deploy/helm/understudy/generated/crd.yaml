@@ -2673,7 +2673,7 @@ spec:
                         format: int64
                         minimum: 0
                       pruning:
-                        description: "Has no effect: a preserved snapshot is never deleted to make room"
+                        description: Its disk is short, so it is deleted if a new comparison finds nothing to restore
                         type: boolean
                       comparison:
                         description: How the snapshot differed from the primary when the controller compared them

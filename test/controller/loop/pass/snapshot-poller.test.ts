@@ -153,3 +153,31 @@ for (const [reason, comparisons] of [
     await probe({ status: recorded('Redundant') });
     assert.deepEqual([jobs.length, removed.length], [comparisons, 1]);
   });
+
+const inTheWay = { ...snapshot, pruning: true };
+
+test('a snapshot is deleted for room only after a comparison of its own', async () => {
+  const { jobs, removed, clock, probe, compare } = polled();
+  await compare();
+  await probe({ status: recorded('PrimaryHasMore', snapshot) });
+  clock.at = 86_400_000;
+  const report = await probe({ status: recorded('PrimaryHasMore', inTheWay) });
+  assert.deepEqual([jobs.length, report?.content], [2, undefined]);
+  jobs[1]?.resolve({});
+  await probe({ status: recorded('Redundant', inTheWay) });
+  assert.deepEqual(removed, []);
+});
+
+test('a snapshot is deleted for room while its node waits for that room, but not while it is merely away', async () => {
+  const { jobs, removed, probe } = polled();
+  const b = replicaOf('a', { link: 'down', replicationId: 'id-9' });
+  await probe({ b, status: recorded('PrimaryHasMore', inTheWay) });
+  assert.equal(jobs.length, 0);
+  const findings = [
+    { reason: 'PreserveImpossible', severity: 'warning', subject: 'b', message: '' } as const,
+  ];
+  await probe({ b, status: { ...recorded('PrimaryHasMore', inTheWay), findings } });
+  jobs[0]?.resolve({});
+  await probe({ b, status: { ...recorded('Redundant', inTheWay), findings } });
+  assert.deepEqual(removed, ['/b.rdb']);
+});

@@ -50,9 +50,11 @@ interface Options {
   readonly copy?: Partial<HostCopy>;
   readonly primary?: NodeOptions;
   readonly memory?: NodeMemory;
+  readonly freeDiskBytes?: number;
 }
 
-function groupWith({ content, failures = 0, status, copy, primary = {}, memory = {} }: Options): GroupFacts {
+function groupWith(options: Options): GroupFacts {
+  const { content, failures = 0, status, copy, primary = {}, memory = {}, freeDiskBytes = 1e12 } = options;
   const { preserved = [pending] } = status ?? {};
   const listed = preserved.length === 0 ? [snapshot] : preserved;
   const copies = listed.map(({ path }) => ({
@@ -63,7 +65,7 @@ function groupWith({ content, failures = 0, status, copy, primary = {}, memory =
     offset: 10,
     ...copy,
   }));
-  const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies }), memory } };
+  const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies, freeDiskBytes }), memory } };
   const report = { ...snapshot, failures, content: content && { ...equal, ...content } };
   return { ...groupOf({ nodes, status: { ...status, preserved } }), reports: { snapshotReports: [report] } };
 }
@@ -278,3 +280,43 @@ test('a snapshot that had nothing to restore is compared again after a restore h
   const [found] = comparedSnapshots(groupWith({ content: { missingKeys: 7 }, status }));
   assert.deepEqual([found?.comparison?.result, found?.comparison?.missingKeys], ['KeysDiffer', 7]);
 });
+
+const spare: SnapshotComparison = {
+  time: isoTime(now - 9_000),
+  result: 'PrimaryHasMore',
+  missingKeys: 0,
+  changedKeys: 0,
+};
+const onShortDisk = (comparison: SnapshotComparison, options: Options = {}): Options => ({
+  freeDiskBytes: 50,
+  status: { preserved: [{ ...snapshot, comparison }] },
+  ...options,
+});
+
+const shortDisks: readonly (readonly [string, Options, SnapshotComparison['result'], true?])[] = [
+  ['awaits a new comparison if it had nothing to restore', onShortDisk(spare), 'PrimaryHasMore', true],
+  ['goes if it still has nothing to restore', onShortDisk(spare, { content: subset }), 'Redundant', true],
+  [
+    'stays if the primary has lost a key since',
+    onShortDisk(spare, { content: { missingKeys: 1 } }),
+    'KeysDiffer',
+    true,
+  ],
+  ['stays if its keys differed', onShortDisk(differing, { content: subset }), 'KeysDiffer'],
+  [
+    'stays if its offset shows writes that the primary never received',
+    onShortDisk(spare, { content: subset, copy: { replicationId: 'id-1', offset: 9_000 } }),
+    'PrimaryHasMore',
+  ],
+  [
+    'stays once there is room again',
+    onShortDisk({ ...spare, result: 'Redundant' }, { content: subset, freeDiskBytes: 1e12 }),
+    'PrimaryHasMore',
+  ],
+];
+
+for (const [what, options, result, pruning] of shortDisks)
+  test(`a snapshot on a disk without room for another ${what}`, () => {
+    const [found] = comparedSnapshots(groupWith(options));
+    assert.deepEqual([found?.comparison?.result, found?.pruning], [result, pruning]);
+  });

@@ -1,10 +1,10 @@
-/**
- * Decides whether a disk has room for another preserved snapshot. No older one is deleted to make room, since it may
- * be the only copy of a write. The operator is asked instead.
- */
-import type { HostCopy, ServerView, SnapshotDisk } from '../facts/observation.ts';
-import { isOnPodVolume } from '../facts/replication/kept-copies.ts';
-import { hasReached } from '../lineage/compare.ts';
+/** Decides whether a disk has room for another preserved snapshot. */
+
+import type { PreservedSnapshot } from '../../../crd/status.ts';
+import { hasReached } from '../../lineage/compare.ts';
+import type { NodeFacts } from '../group-facts.ts';
+import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
+import { isOnPodVolume } from './kept-copies.ts';
 
 /** The assumed maximum ratio of the data's size in memory to the size of its RDB. */
 const maxCompression = 10;
@@ -28,6 +28,21 @@ export function wouldCrowdOutRedis(disk: SnapshotDisk, view: ServerView, isHostD
   const replaced = beside.filter((copy) => hasReached(view, copy));
   if (freeDiskBytes === undefined || replaced.length === beside.length) return false;
   return freeDiskBytes + bytesOf(replaced) < neededBytes(beside, view);
+}
+
+/** True if the disk that holds this snapshot of the node has no room for the node's next one. */
+export function isOnShortDisk(
+  { host, pulled, data }: NodeFacts,
+  { onController, bytes }: PreservedSnapshot,
+): boolean {
+  const hostDisk = host.state === 'answers' ? host : undefined;
+  const disk = onController === true ? pulled : hostDisk;
+  // A running copy takes up space itself.
+  if (data === undefined || disk?.freeDiskBytes === undefined || disk.copying?.state === 'running')
+    return false;
+  return (
+    disk.freeDiskBytes < bytes || lacksRoom(disk, data) || wouldCrowdOutRedis(disk, data, disk === hostDisk)
+  );
 }
 
 /** Returns the space for the new snapshot, and for the next files that Redis writes. */
