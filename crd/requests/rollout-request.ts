@@ -3,15 +3,25 @@ import { listOf, recordOf, utcTime as time } from '../field-formats.ts';
 import type { Parsed } from '../parsed.ts';
 import { refusalStatus, requestTime, type TimedRequest } from './timed-request.ts';
 
-/** Reads the value of `understudy.dev/rollout`: `2026-12-24T18:00:00Z`. */
+const stayPrefix = 'stay ';
+
+/** True if the rollout must not switch back, because the primary's node may still have the previous code. */
+export const asksToStay = (request: string): boolean => request.startsWith(stayPrefix);
+
+/** Reads the value of `understudy.dev/rollout`: `2026-12-24T18:00:00Z` or `stay 2026-12-24T18:00:00Z`. */
 export function parseRolloutRequest(request: string): Parsed<TimedRequest> {
-  const at = requestTime(request);
+  const at = requestTime(asksToStay(request) ? request.slice(stayPrefix.length) : request);
   if (!Number.isNaN(at)) return { ok: true, value: { request, at } };
   const problem = `must be the time of the request, such as "2026-12-24T18:00:00Z", but is "${request}". To request a rollout, run: understudy rollout`;
   return { ok: false, problem };
 }
 
-export const formatRolloutRequest = (at: number): string => new Date(at).toISOString();
+export const formatRolloutRequest = (at: number, { stays = false } = {}): string =>
+  `${stays ? stayPrefix : ''}${new Date(at).toISOString()}`;
+
+/** The arguments of the command that makes the same request again. */
+export const rolloutArgs = (request: string): string[] =>
+  asksToStay(request) ? ['rollout', '--stay'] : ['rollout'];
 
 const request = z.string().describe('The annotation that requested it');
 

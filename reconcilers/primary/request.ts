@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
-import { hasAbortedRollout } from '../facts/programs/rolling-out.ts';
+import { hasAbortedRollout, isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { offWall, onWall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
@@ -62,9 +62,8 @@ export function isFailbackManual(group: GroupFacts, node: string): boolean {
   const { transition, lastTransition: last } = group.status;
   if ([transition, last].some((change) => switchoverCause(change?.cause).blocksFailback)) return true;
   if (leftFaultsOn(group, node).length > 0) return true;
-  // After an aborted rollout, the programs there may not work. A rollout moves the primary itself, once they
-  // have loaded.
-  return hasAbortedRollout(group, node);
+  // The programs there may not work after an aborted rollout, and may have the previous code after one that stayed.
+  return hasAbortedRollout(group, node) || isLeftByRollout(group.status);
 }
 
 /**

@@ -45,6 +45,7 @@ const deliberateCauses: readonly (Reason | undefined)[] = [
   Reason.Requested,
   Reason.FailbackRequested,
   Reason.NodeDrained,
+  Reason.Rollout,
 ];
 
 /**
@@ -56,18 +57,31 @@ function isNewer({ digest, since, former }: FileMemory, primary: FileMemory): bo
   return former.includes(primary.digest) || primary.former?.includes(digest) !== true;
 }
 
-const filesMatch: Check<Move> = ({ group, from, to, cause }) =>
-  firstAmong(
-    group.spec.units.flatMap(({ sameFiles = [] }) => sameFiles),
-    (path) => {
+interface ComparedFile {
+  readonly path: string;
+  /** How the version on `to` relates to that on `from`. */
+  readonly version: 'same' | 'newer' | 'other';
+}
+
+/** Compares the `sameFiles` that both nodes have hashed. */
+export const comparedFiles = ({ group, from, to }: Move): ComparedFile[] =>
+  group.spec.units
+    .flatMap(({ sameFiles = [] }) => sameFiles)
+    .flatMap((path): ComparedFile[] => {
       const [here, there] = [from, to].map(({ memory }) => memory.rehearsal?.files[path]);
-      if (here === undefined || there === undefined || here.digest === there.digest) return undefined;
-      if (deliberateCauses.includes(cause) && isNewer(there, here)) return undefined;
-      const fact = `${path} on ${to.name} is not what ${from.name} has (units[].sameFiles).`;
-      const step = 'Deploy the same version to both.';
-      return worded({ reason: Reason.FilesDiffer, subject: `${to.name}/${path}`, fact, step });
-    },
-  );
+      if (here === undefined || there === undefined) return [];
+      if (here.digest === there.digest) return [{ path, version: 'same' }];
+      return [{ path, version: isNewer(there, here) ? 'newer' : 'other' }];
+    });
+
+const filesMatch: Check<Move> = (move) =>
+  firstAmong(comparedFiles(move), ({ path, version }) => {
+    const { from, to, cause } = move;
+    if (version === 'same' || (version === 'newer' && deliberateCauses.includes(cause))) return undefined;
+    const fact = `${path} on ${to.name} is not what ${from.name} has (units[].sameFiles).`;
+    const step = 'Deploy the same version to both.';
+    return worded({ reason: Reason.FilesDiffer, subject: `${to.name}/${path}`, fact, step });
+  });
 
 /** An outdated program that the controller restarts only delays a move. One that it keeps is a difference. */
 const noOldCodeIsKept: Check<Move> = ({ group, to, cause }) => {

@@ -90,6 +90,7 @@ export const catalogue = {
   "UnitsStarting": {"severity":"info","waitsFor":"start","step":"Wait."},
   "UnitsStopping": {"severity":"info","advice":"judgement","waitsFor":"start","step":"Wait, or run systemctl kill -s KILL UNIT on that node."},
   "UnitsNotRunning": {"advice":"judgement"},
+  "ProgramsDown": {"title":"Programs are down","advice":"judgement","waitsFor":"start","step":"Read journalctl -u UNIT on the primary's node."},
   "UnitNotSetUp": {"advice":"safe"},
   "UnitRunsOnce": {"waitsFor":"person","step":"Use Type=simple for a long-running program."},
   "ProgramHung": {"advice":"judgement","step":"Read the program's log."},

@@ -45,6 +45,16 @@ reasons:
       partly: restarts it with backoff, and moves the primary once if the trouble is tied to its node (`repair.failedPrograms`)
       left: a program that fails on every node
       ground: reach
+  ProgramsDown:
+    title: Programs are down
+    waitsFor: start
+    meaning: A program works on no node. It has exited, or its start or a planned move has taken over 30 s. A program with a heartbeat is down until it writes one.
+    remedy: Read `journalctl -u UNIT` on the primary's node. If new code is the cause, deploy the previous version.
+    advice: judgement
+    repaired:
+      partly: restarts it with backoff
+      left: a program that fails on every node
+      ground: reach
   UnitNotSetUp:
     meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
     remedy: Run `understudy setup`.

@@ -22,6 +22,7 @@ import { overlappedPrograms } from '../findings/overlapped-programs.ts';
 import { persistenceFindings } from '../findings/persistence.ts';
 import { podFindings, unresolvedNames } from '../findings/pods.ts';
 import { fenceFindings } from '../findings/power-fences.ts';
+import { programsDown } from '../findings/programs-down.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { criticalGraceMs, type Found, isLatent, type Pass, severityOf } from '../findings/reported.ts';
 import { scriptFindings } from '../findings/script-writes.ts';
@@ -65,6 +66,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => unresolvedNames(group) ?? unreachableDns(group) },
   { keeps: 'PrimaryAvailable', find: primaryFaults },
   { keeps: 'UnitsPlaced', find: unitFaults },
+  { keeps: 'UnitsPlaced', find: programsDown },
   { keeps: 'ProgramsAlive', find: ({ group, primary }) => primary && whyNotAlive(group, primary) },
   { keeps: 'FailoverReady', find: ({ group, primary }) => everyObstacle(group, primary) },
   { keeps: 'FailoverReady', find: stuckFailover },

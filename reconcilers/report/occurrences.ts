@@ -1,4 +1,5 @@
 import { plural } from '../../crd/plural.ts';
+import { rolloutArgs } from '../../crd/requests/rollout-request.ts';
 import { wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
@@ -168,14 +169,15 @@ function endedDrill({ drills: known }: Status, after: Status): Occurrence[] {
 function endedRollout({ rollouts: known }: Status, { rollouts }: Status): Occurrence[] {
   const last = rollouts?.last;
   if (last === undefined || last.request === known?.last?.request) return [];
-  const { outcome, message: text, node } = last;
+  const { outcome, message: text, node, request } = last;
   const outcomeTexts = { Completed: 'is complete', Failed: `failed on ${node}`, Stopped: 'was stopped' };
   const title = `The rollout ${outcomeTexts[outcome]}`;
   const event = requestEnded(outcome, `${title}. ${text}`);
   const notice = { kind: 'PrimaryChanged', subject: 'rollout', severity: 'info', title, text } as const;
   if (outcome === 'Completed') return [{ event, notice }];
   const mixed = `${text}\nThe nodes may now have different versions loaded.`;
-  const advice = (target: Target) => `Once the cause is fixed, run: ${operatorCommand(target, 'rollout')}`;
+  const advice = (target: Target) =>
+    `Once the cause is fixed, run: ${operatorCommand(target, ...rolloutArgs(request))}`;
   return [{ event, notice: { ...notice, kind: 'ActionNeeded', severity: 'warning', text: mixed, advice } }];
 }
 

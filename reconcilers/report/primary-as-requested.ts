@@ -7,6 +7,7 @@ import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { isFailureRecorded } from '../findings/group-state.ts';
@@ -14,6 +15,7 @@ import type { Found, Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { howToFinish } from '../rollout/rollout-wording.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { alreadyFailing, canRevert, trialEnd } from '../transition/roll-back.ts';
@@ -105,6 +107,12 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
     const more = say`The controller does not try again by itself. Fix this, then run: ${command}`;
     return worded({ reason: Reason.SwitchoverFailed, fact, step: attempt, more });
   }
+  if (isLeftByRollout(status))
+    return worded({
+      reason: Reason.FailedOver,
+      fact: `${current ?? 'No node'} is primary after a rollout.`,
+      step: howToFinish(group, wanted),
+    });
   const command = say`run: ${understudy(group, 'failback')}`;
   const obstacle = current === undefined ? undefined : failbackObstacle(group, current, wanted);
   const manualAdvice =

@@ -1,6 +1,6 @@
-/** Plans a rollout, which deploys new program code by switching over and back, and checks whether one may begin. */
+/** Plans a rollout, which deploys new program code by switching over, and checks whether one may begin. */
 
-import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
+import { asksToStay, type RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { recordedPrimary } from '../facts/derive.ts';
@@ -11,13 +11,32 @@ import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
 import { whyNotMoveBack, whyNotTakeOver } from '../primary/candidate.ts';
 import { successorsOf } from '../primary/choose-successor.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
-import { whyNotReady } from '../primary/standby-readiness.ts';
+import { comparedFiles, whyNotReady } from '../primary/standby-readiness.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
 
 /** Returns the undrained standbys. A drained node runs no programs, and loads the new code when it is undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
   successorsOf(group, recordedPrimary(group)).filter((node) => !node.isDrained);
+
+interface Route {
+  readonly to: NodeFacts | undefined;
+  /** The primary stays on `to`, because a switchover back could put the previous code to work again. */
+  readonly stays: boolean;
+}
+
+/** Chooses the standby that tries the new code. One that alone is known to have it comes first. */
+function routeOf(group: GroupFacts): Route {
+  const from = recordedPrimary(group);
+  const standbys = standbysOf(group);
+  const withNewCode = standbys.find((to) =>
+    comparedFiles({ group, from, to }).some(({ version }) => version === 'newer'),
+  );
+  if (withNewCode !== undefined) return { to: withNewCode, stays: true };
+  const stays = asksToStay(group.overrides.rollout?.request ?? '');
+  const requested = stays ? standbys.find(({ name }) => name === group.spec.primary) : undefined;
+  return { to: requested ?? standbys[0], stays };
+}
 
 /**
  * The steps of a rollout. Standbys restart first, so that no failover returns to the old code once the new one runs.
@@ -26,20 +45,19 @@ export function plannedSteps(group: GroupFacts): RolloutStep[] {
   const { spec } = group;
   const from = recordedPrimary(group).name;
   const standbys = standbysOf(group).map(({ name }) => name);
-  const [to] = standbys;
+  const { to, stays } = routeOf(group);
   if (to === undefined) return [];
   const hasChecks = spec.units.some(({ check }) => check !== undefined);
   const loadSteps = (node: string): RolloutStep[] => [
     { step: 'Load', node },
     ...(hasChecks ? [{ step: 'Check' as const, node }] : []),
   ];
-  return [
+  const trial: RolloutStep[] = [
     ...standbys.flatMap((node): RolloutStep[] => [{ step: 'Stop', node }, ...loadSteps(node)]),
-    { step: 'Switchover', node: to },
-    // The switchover has stopped the programs there.
-    ...loadSteps(from),
-    { step: 'Switchover', node: from },
+    { step: 'Switchover', node: to.name },
   ];
+  // The first switchover has stopped the programs on `from`.
+  return stays ? trial : [...trial, ...loadSteps(from), { step: 'Switchover', node: from }];
 }
 
 const checkPause: Check<GroupFacts> = (group) => (group.spec.paused ? pausedFinding(group) : undefined);
@@ -83,6 +101,7 @@ export const ongoingChecks: readonly Check<GroupFacts>[] = [
 const toleratedReasons: readonly string[] = [
   Reason.NodeDrained,
   Reason.ProgramHung,
+  Reason.ProgramsDown,
   Reason.UnitsNotRunning,
   Reason.UnitsStarting,
   Reason.SettingPending,
@@ -117,8 +136,11 @@ const standbysAreReady: Check<GroupFacts> = (group) =>
     return finding?.reason === Reason.WaitingForPrograms ? undefined : finding;
   });
 
-const primaryCanMoveBack: Check<GroupFacts> = (group) =>
-  firstAmong(standbysOf(group).slice(0, 1), (to) => whyNotMoveBack(group, recordedPrimary(group), to));
+/** A rollout that stays needs this too, for the case that its trial fails. */
+const primaryCanMoveBack: Check<GroupFacts> = (group) => {
+  const { to } = routeOf(group);
+  return to && whyNotMoveBack(group, recordedPrimary(group), to);
+};
 
 const gatesWork: Check<GroupFacts> = (group) =>
   firstAmong([...standbysOf(group), recordedPrimary(group)], (node) => whyNoGate(group, node));

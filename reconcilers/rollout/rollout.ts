@@ -14,18 +14,19 @@ import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../f
 import { hostProblem } from '../facts/why-unusable.ts';
 import { whyBlockedForGood, whyNotSwitchOver } from '../primary/guards.ts';
 import { Reason } from '../reasons.ts';
-import { formatSeconds } from '../report/quantities.ts';
 import { whyNotRehearsed } from '../report/rehearsal-findings.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
 import { withAnswer } from '../requests/accept.ts';
 import { ongoingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
+import { completionText, wayBackText } from './rollout-wording.ts';
 
 /**
  * Updates `status.rollouts`: advances the running rollout (`open`), and accepts or refuses a new request. A rollout
- * deploys new code: it restarts the warm programs that wait on the standbys, then switches over and back. Its steps are
- * recorded when it begins (open-rollout.ts), and this file only checks whether the current one is done. plan/programs
- * stops the programs and runs the checks, and primary/request.ts requests the switchover. Only that switchover lets a
- * waiting program work, after the usual fencing proofs. If a rollout ends early, the primary stays put.
+ * deploys new code: it restarts the warm programs that wait on the standbys and switches over, then back if both nodes
+ * have that code. Its steps are recorded when it begins (open-rollout.ts), and this file only checks whether the
+ * current one is done. plan/programs stops the programs and runs the checks, and primary/request.ts requests the
+ * switchover. Only that switchover lets a waiting program work, after the usual fencing proofs. If a rollout ends
+ * early, the primary stays put.
  */
 export function withRollout(group: GroupFacts): Status {
   const { status } = group;
@@ -59,8 +60,9 @@ function advanceRollout(group: GroupFacts, rollouts: Running): Rollouts {
   const [following, ...next] = open.next;
   if (following !== undefined)
     return { ...rollouts, open: { ...open, steps, ...following, stepTime: stamp(wall, now), next } };
-  const message = `The programs were restarted, and ${open.node} is primary again. The rollout took ${formatSeconds(secondsSince(group, open.startTime))}.`;
-  return endRollout({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, group);
+  const completed = { ...open, steps };
+  const message = completionText(group, completed);
+  return endRollout({ ...rollouts, open: completed }, { outcome: 'Completed', message }, group);
 }
 
 function endRollout({ open, ...rollouts }: Running, ending: Ending, { now, wall }: Clocks): Rollouts {
@@ -163,8 +165,11 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   const isDuring = (time: string): boolean => pastInstantOf(group, time) >= instantOf(wall, open.startTime);
   const attempt = status.failedAttempt;
   // Check for a rollback first: it changes `lastRequestedPrimary`, and would be mistaken for another request.
-  if (attempt !== undefined && isDuring(attempt.time))
-    return failed(`The switchover to ${attempt.to} was rolled back: ${attempt.message}`);
+  if (attempt !== undefined && isDuring(attempt.time)) {
+    const { to, back, message } = attempt;
+    const wayBack = back === undefined ? '' : `\n${wayBackText(group, to, back)}`;
+    return failed(`The switchover to ${to} was rolled back: ${message}${wayBack}`);
+  }
   const other = [status.transition, status.lastTransition].find(
     (change) => change !== undefined && change.cause !== Reason.Rollout && isDuring(change.startTime),
   );

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec, UnitSpec } from '../../../crd/failover-group.ts';
-import type { Rollout, RolloutStep } from '../../../crd/requests/rollout-request.ts';
+import type { Rollout, RolloutRecord, RolloutStep } from '../../../crd/requests/rollout-request.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -55,6 +55,14 @@ export function hasAbortedRollout({ status, wall }: GroupFacts, node: string): b
   if (last.node !== node && lastTransition?.cause !== Reason.Rollout) return false;
   return instantOf(wall, lastTransition?.startTime ?? last.startTime) <= instantOf(wall, last.completionTime);
 }
+
+/** True for a rollout that was complete after one switchover, so that the node it left may have the previous code. */
+export const hasStayed = ({ outcome, steps }: Pick<RolloutRecord, 'outcome' | 'steps'>): boolean =>
+  outcome === 'Completed' && steps.filter(({ step }) => step === 'Switchover').length === 1;
+
+/** True if the primary is where such a rollout has left it. */
+export const isLeftByRollout = ({ rollouts, lastTransition }: Status): boolean =>
+  rollouts?.last !== undefined && hasStayed(rollouts.last) && lastTransition?.cause === Reason.Rollout;
 
 /** A host's report that arrives this soon after the checks were started may have been requested before their start. */
 const inFlightMs = 3_000;

@@ -224,13 +224,15 @@ test('no recovery says that nothing is to do while programs are down or another 
   assert.match(last?.text ?? '', /need not do anything/);
 });
 
-test('programs that load for 30 s page after a failover, but not after a switchover', () => {
+test('the alert about programs counts from the start of their outage, after a failover or a switchover', () => {
   const time = new Date(start).toISOString();
   const sentAfter = (kind: 'Failover' | 'Switchover', cause: string): string[] => {
     const lastTransition = { kind, cause, to: 'b', epoch: 2, startTime: time, completionTime: time };
     const loading = { cause, startTime: time, unitsStartTime: time };
-    return summary(timeline({ currentPrimary: 'b', lastTransition, outage: loading })(35, []));
+    const run = timeline({ currentPrimary: 'b', lastTransition, outage: loading });
+    run(30, []);
+    return summary(run(5, [{ ...crashLoop, reason: 'ProgramsDown' }]));
   };
   assert.deepEqual(sentAfter('Failover', 'PrimaryProcessDead'), ['firing units']);
-  assert.deepEqual(sentAfter('Switchover', 'Requested'), []);
+  assert.deepEqual(sentAfter('Switchover', 'Requested'), ['firing units']);
 });

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { drainAnnotation, drillAnnotation, holdAnnotation } from '../../../crd/annotations.ts';
+import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
+import { headlineOf } from '../../../reconcilers/notices/headline.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { happen } from '../../support/world/events.ts';
 import { type SimGroup, units } from '../../support/world/sim-group.ts';
@@ -50,15 +53,56 @@ for (const [name, begin] of Object.entries(changes))
       );
   });
 
-test('an alert about a program that still starts is updated when the program turns out to keep ending', async () => {
+test('an alert about a program that is down is updated when the program turns out to keep ending', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   group.edit({ notify: [{ slack: { urlFrom } }, { afterSeconds: 0, webhook: { urlFrom } }] });
   await happen(group, { kind: 'unitKind', node: 0, unit: 0, becomes: 'crashes' });
   await runLoop(group, 280);
   for (const sink of ['slack', 'webhook']) {
     const [first, second, ...more] = alerts(group, sink);
-    assert.match(first?.text ?? '', /still starting or loading/);
+    assert.match(first?.text ?? '', /is down on every node/);
     assert.match(second?.text ?? '', /keeps ending soon after each start.*journalctl/);
     assert.deepEqual(more, []);
   }
+});
+
+/** A program needs 100 s to start on b. */
+async function slowToStart(): Promise<SimGroup> {
+  const group = await settledGroup(['a', 'b'], 15);
+  group.edit({ notify: [{ slack: { urlFrom } }] });
+  await runLoop(group, 5);
+  const unit = group.world.host('b').units.get(units[0] ?? '') ?? assert.fail('no unit');
+  unit.queuedUntil = group.world.now + 100_000;
+  return group;
+}
+
+const plannedMoves: Readonly<Record<string, (group: SimGroup) => void>> = {
+  switchover: (group) => group.edit({ primary: 'b' }),
+  drain: (group) => {
+    group.annotations = { [drainAnnotation]: 'a' };
+  },
+  drill: (group) => {
+    group.annotations = {
+      [drillAnnotation]: formatDrillRequest({ kind: 'switchover', at: group.world.now }),
+    };
+  },
+};
+
+for (const [name, begin] of Object.entries(plannedMoves))
+  test(`a program that is down for 30 s in a ${name} is in the headline, and pages`, async () => {
+    const group = await slowToStart();
+    begin(group);
+    await runLoop(group, 25);
+    assert.deepEqual(alerts(group, 'slack'), []);
+    await runLoop(group, 12);
+    assert.match(headlineOf(group.status)?.message ?? '', /is down on every node/);
+    assert.partialDeepStrictEqual(alerts(group, 'slack'), [{ severity: 'critical', state: 'firing' }]);
+  });
+
+test('a held program is no outage, even during a switchover', async () => {
+  const group = await slowToStart();
+  group.annotations = { [holdAnnotation]: units[0] ?? '' };
+  group.edit({ primary: 'b' });
+  await runLoop(group, 60);
+  assert.deepEqual([headlineOf(group.status), alerts(group, 'slack')], [undefined, []]);
 });

@@ -173,9 +173,9 @@ test('files are hashed anew before a move begins or is refused', async () => {
   assert.notEqual(group.status.rollouts?.open, undefined);
 });
 
-test('a rollout is refused while one node lacks the new code, and a forced one comes back', async () => {
+test('a rollout is refused while the standby lacks the new code, and a forced one comes back', async () => {
   const stage = await start();
-  stage.code.set('b', 'v2');
+  stage.code.set('a', 'v2');
   stage.request();
   await stage.seconds(2);
   assert.equal(stage.group.status.rollouts?.refused?.reason, Reason.FilesDiffer);

@@ -50,12 +50,15 @@ export class RolloutStage {
     for (const unit of this.programsOn(node)) Object.assign(unit, { kind, gateAfterMs });
   }
 
-  request(): void {
+  request(options: { readonly stays?: boolean } = {}): void {
     const { group } = this;
     this.#requestedAt = group.world.now;
     this.workers.splice(0, this.workers.length, group.status.currentPrimary ?? '');
     this.faults.length = 0;
-    group.annotations = { ...group.annotations, [rolloutAnnotation]: formatRolloutRequest(group.world.now) };
+    group.annotations = {
+      ...group.annotations,
+      [rolloutAnnotation]: formatRolloutRequest(group.world.now, options),
+    };
   }
 
   async seconds(count: number): Promise<void> {

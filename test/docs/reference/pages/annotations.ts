@@ -66,7 +66,7 @@ export const annotations: Readonly<Record<string, Annotation>> = {
   'understudy.dev/rollout': {
     example: '2030-01-01T18:00:00Z',
     effect:
-      'Requests a [rollout](../programs.md#deploy-new-code) within a minute of that time. Set by `understudy rollout`.',
+      'Requests a [rollout](../programs.md#deploy-new-code) within a minute of that time. With `stay` before the time, it does not switch back. Set by `understudy rollout`.',
   },
   'understudy.dev/restore': {
     example: '{"time":"2030-01-01T18:00:00Z","backup":"latest"}',

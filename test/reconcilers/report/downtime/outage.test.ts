@@ -389,13 +389,13 @@ for (const [stopSeconds, subject] of [
     assert.deepEqual(pages(group), [`firing ${subject}`, `resolved ${subject}`]);
   });
 
-test('programs that load for long after a switchover page nobody', async () => {
+test('programs that load for long after a switchover are an outage, which pages once', async () => {
   const bots = await withHeartbeats();
   for (const one of Object.values(bots.bots)) one.loadMs = 50_000;
   bots.group.edit({ primary: 'b' });
   await bots.minutes(2);
   assertLasted(bots.group, 48, 61);
-  assert.deepEqual(pages(bots.group), []);
+  assert.deepEqual(pages(bots.group), ['firing units', 'resolved units']);
 });
 
 test('a clean stop that no host can tell from a crash is not called a death', async () => {
