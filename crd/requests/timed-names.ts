@@ -1,4 +1,6 @@
-/** A name in the `hold` annotation (a unit to keep stopped) or the `drain` annotation (a node), with its expiry. */
+import { isAddressUnit } from '../spec/address-spec.ts';
+
+/** A name in the `hold` annotation (units to keep stopped) or the `drain` annotation (a node), with its expiry. */
 export interface TimedName {
   readonly name: string;
   /** When the request expires (RFC 3339). Absent: it lasts until it is withdrawn. */
@@ -22,7 +24,7 @@ function parseTimedNames(value: string, namePattern: RegExp, complaint: string):
   const problems: string[] = [];
   for (const part of value.split(',').map((text) => text.trim())) {
     if (part === '') continue;
-    const [, name = '', until] = /^(\S+)(?: until (\S+))?$/.exec(part.replaceAll(/\s+/g, ' ')) ?? [];
+    const [, name = '', until] = /^(.+?)(?: until (\S+))?$/.exec(part.replaceAll(/\s+/g, ' ')) ?? [];
     const isValid = namePattern.test(name);
     const isTime = until !== undefined && timePattern.test(until) && !Number.isNaN(Date.parse(until));
     if (isValid) names.push({ name, ...(isTime ? { until } : {}) });
@@ -34,10 +36,27 @@ function parseTimedNames(value: string, namePattern: RegExp, complaint: string):
 export const formatTimedNames = (names: readonly TimedName[]): string =>
   names.map(({ name, until }) => (until === undefined ? name : `${name} until ${until}`)).join(', ');
 
+/** The name of a hold of every program, also of one that is added later: `all`, or `all except a.service b.timer`. */
+export const allExcept = (units: readonly string[]): string =>
+  units.length === 0 ? 'all' : `all except ${[...new Set(units)].join(' ')}`;
+
+/** The units that a hold of every program leaves out. undefined: `name` is that of a single unit. */
+export function exceptionsOf(name: string): string[] | undefined {
+  const [first, _except, ...units] = name.split(' ');
+  return first === 'all' ? units : undefined;
+}
+
+/** Whether the hold with this name covers the unit. The virtual IP is no program, and clients still need it. */
+export const covers = (name: string, unit: string): boolean =>
+  name === unit || (exceptionsOf(name)?.includes(unit) === false && !isAddressUnit(unit));
+
+const holdPattern = /^(\S+\.(service|timer)|all( except( \S+\.(service|timer))+)?)$/;
+
 /** Reads the value of `understudy.dev/hold`: units that an operator keeps stopped. */
 export function parseHolds(value: string): ParsedNames {
-  const complaint = 'must list units, such as "bot.service, other.service until 2026-12-24T18:00:00Z"';
-  return parseTimedNames(value, /\.(service|timer)$/, complaint);
+  const complaint =
+    'must list units, such as "bot.service, other.service until 2026-12-24T18:00:00Z", or be "all"';
+  return parseTimedNames(value, holdPattern, complaint);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed programs. */
 
+import { covers } from '../../crd/requests/timed-names.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites, isFenced } from '../facts/closed-to-writes.ts';
@@ -17,7 +18,7 @@ import { worded } from '../facts/wording.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 export const pausedFinding = (group: GroupFacts): Finding =>
   worded({
@@ -52,19 +53,24 @@ function drainedStateText(group: GroupFacts, drain: InForce): string {
     : `${fact}, so it does not take over`;
 }
 
+function howToRelease(group: GroupFacts, { name, bySpec }: InForce): Advice {
+  if (bySpec) return say`To let it run again, remove "hold: true" from it in spec.units.`;
+  const holds = group.overrides.holds?.filter(({ unit }) => covers(unit, name)) ?? [];
+  return holds.some(({ unit }) => unit === name)
+    ? say`To let it run again, run: ${understudy(group, 'release', name)}`
+    : say`To end the hold of all programs, run: ${understudy(group, 'release', '--all')}`;
+}
+
 /** Reports holds and drains, which are easily forgotten. */
 export const operatorRequests = (group: GroupFacts): Finding[] => [
-  ...group.held.map((hold) => {
-    const release = hold.bySpec
-      ? 'remove "hold: true" from it in spec.units.'
-      : say`run: ${understudy(group, 'release', hold.name)}`;
-    return worded({
+  ...group.held.map((hold) =>
+    worded({
       reason: Reason.UnitHeld,
       subject: hold.name,
       fact: `${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}.`,
-      step: say`To let it run again, ${release}`,
-    });
-  }),
+      step: howToRelease(group, hold),
+    }),
+  ),
   ...group.drained.map((drain) =>
     worded({
       reason: Reason.NodeDrained,

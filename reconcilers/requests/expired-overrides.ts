@@ -9,6 +9,7 @@ import {
   holdAnnotation,
   type NodeAtEpoch,
 } from '../../crd/annotations.ts';
+import { covers } from '../../crd/requests/timed-names.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -93,9 +94,9 @@ export function endedCommands({
       ? []
       : [expiredOverrideKey(annotation, name, until)];
   return [
-    ...holds
-      .filter(({ unit }) => spec.units.some(({ name }) => name === unit))
-      .flatMap(({ unit, until }) => ended(holdAnnotation, held, unit, until)),
+    ...holds.flatMap(({ unit, until }) =>
+      spec.units.flatMap(({ name }) => (covers(unit, name) ? ended(holdAnnotation, held, name, until) : [])),
+    ),
     ...drains
       .filter(({ node }) => spec.nodes.some(({ name }) => name === node))
       .flatMap(({ node, until }) => ended(drainAnnotation, drained, node, until)),

@@ -1,4 +1,5 @@
 import { holdAnnotation } from '../../../crd/annotations.ts';
+import { covers } from '../../../crd/requests/timed-names.ts';
 import type { UnitSpec } from '../../../crd/spec/unit-spec.ts';
 import { type InForce, inForce, type Requests } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
@@ -8,7 +9,7 @@ import { programsOf } from './rolling-out.ts';
 export const heldUnits = (situation: Requests): InForce[] => {
   const { spec, overrides, status } = situation;
   return spec.units.flatMap(({ name, hold }) => {
-    const commands = overrides.holds?.filter(({ unit }) => unit === name);
+    const commands = overrides.holds?.filter(({ unit }) => covers(unit, name));
     const subject = { name, bySpec: hold === true, annotation: holdAnnotation, recorded: status.heldUnits };
     return inForce(subject, commands ?? [], situation);
   });

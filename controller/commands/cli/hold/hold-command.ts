@@ -1,6 +1,7 @@
 import { holdAnnotation } from '../../../../crd/annotations.ts';
 import { didYouMean } from '../../../../crd/nearest-name.ts';
-import { formatTimedNames, parseHolds, type TimedName } from '../../../../crd/requests/timed-names.ts';
+import { forCount } from '../../../../crd/plural.ts';
+import { allExcept, covers, parseHolds, type TimedName } from '../../../../crd/requests/timed-names.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
@@ -9,40 +10,102 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { endedStates, programsOn, untilTrue } from '../../operations/follow-status.ts';
 import { whyPending } from '../../operations/who-acts.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
+import { activeHolds, isOfAll, withHold, withoutHoldOf, withoutHoldOfAll } from './hold-edits.ts';
 
 interface HoldOptions {
-  readonly unit: string;
+  /** Absent: every program. */
+  readonly unit: string | undefined;
   /** How long to hold it (ms); absent: until it is released. */
   readonly forMs?: number | undefined;
   /** How long to wait until it has stopped, or runs again (s). */
   readonly timeout: number;
 }
 
-/** Runs `understudy hold`: stops one unit on every node until it is released. The other units keep running. */
+/** The group's services and timers. */
+const allPrograms = ({ group }: GroupAccess): string[] =>
+  group.spec.units.map(({ name }) => name).filter((name) => covers(allExcept([]), name));
+
+/** Runs `understudy hold`: stops one unit, or every program, on every node until it is released. */
 export async function holdCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
-  const unit = namedUnit(access, options.unit);
+  const unit = options.unit === undefined ? undefined : namedUnit(access, options.unit);
+  const units = unit === undefined ? allPrograms(access) : [unit];
   const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
   await access.request(holdAnnotation, (value) =>
-    formatTimedNames([...otherHolds(access, value, unit), { name: unit, ...until }]),
+    withHold(activeHolds(access.group.spec, value), { name: unit ?? allExcept([]), ...until }),
   );
   const idleReason = await whyPending(access);
   const seconds = idleReason === undefined ? options.timeout : 0;
-  const isStopped = await untilTrue(access, seconds, (status) => isDown(status, unit));
+  const isStopped = await untilTrue(access, seconds, (status) => units.every((one) => isDown(status, one)));
+  const subject = unit ?? 'Every program';
   const end = until.until === undefined ? '' : ` until ${until.until}`;
-  const release = `To let it run again, ${howToRelease(access, unit)}`;
-  const text = isStopped
-    ? `${unit} is stopped on every node, and nothing starts it again${end}. ${release}`
-    : `${unit} is held${end}: nothing starts it. But it ${await whereItRuns(access, unit)}. ${idleReason ?? `To look again, run: ${operatorCommand(access, 'status')}`}`;
-  return (isStopped ? done : timedOut)(text, { unit, held: true, ...until });
+  const fields = { ...(unit === undefined ? { units } : { unit }), held: true, ...until };
+  if (isStopped) {
+    const release = `To let it run again, ${howToRelease(access, unit)}`;
+    return done(`${subject} is stopped on every node, and nothing starts it again${end}. ${release}`, fields);
+  }
+  const { status } = await access.record();
+  const running =
+    unit === undefined
+      ? units.filter((one) => !isDown(status, one)).map((one) => `${one} ${whereItRuns(status, one)}`)
+      : [`it ${whereItRuns(status, unit)}`];
+  const but = running.length === 0 ? '' : ` But ${running.join(', and ')}.`;
+  const next = idleReason ?? `To look again, run: ${operatorCommand(access, 'status')}`;
+  return timedOut(`${subject} is held${end}: nothing starts it.${but} ${next}`, fields);
 }
 
-export async function releaseCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
+/** Runs `understudy release`. */
+export const releaseCommand = (
+  access: GroupAccess,
+  { unit, timeout }: HoldOptions,
+): Promise<CommandOutcome> =>
+  unit === undefined ? releaseAll(access, timeout) : releaseOne(access, unit, timeout);
+
+/** Undoes `hold --all`. */
+async function releaseAll(access: GroupAccess, timeout: number): Promise<CommandOutcome> {
+  const { spec } = access.group;
+  let holds: readonly TimedName[] = [];
+  await access.request(holdAnnotation, (value) => {
+    holds = activeHolds(spec, value);
+    return withoutHoldOfAll(holds);
+  });
+  const stillHeld = spec.units
+    .filter(({ name, hold }) => hold === true || holds.some((one) => one.name === name))
+    .map(({ name }) => name);
+  const units = allPrograms(access).filter((name) => !stillHeld.includes(name));
+  const what = holds.some(isOfAll)
+    ? 'The hold of all programs has ended.'
+    : 'No hold of all programs was in force.';
+  const notes = stillHeld.map(
+    (unit) => `${unit} has a hold of its own. To let it run again, ${howToRelease(access, unit)}`,
+  );
+  const text = (state: string): string => [`${what} ${state}`, ...notes].join('\n');
+  const fields = { units, held: false, stillHeld };
+  const idleReason = await whyPending(access);
+  if (idleReason !== undefined) return done(text(idleReason), { outcome: 'requested', ...fields });
+  if (await untilTrue(access, timeout, (status) => units.every((unit) => isUp(status, unit))))
+    return done(
+      text(
+        `${units.join(', ') || 'No program'} ${forCount(units.length || 1, 'runs', 'run')} beside the primary.`,
+      ),
+      fields,
+    );
+  return timedOut(
+    text(`Not all of them run yet. To see why, run: ${operatorCommand(access, 'status')}`),
+    fields,
+  );
+}
+
+async function releaseOne(access: GroupAccess, name: string, timeout: number): Promise<CommandOutcome> {
   let wasHeld = false;
   const holds = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').names;
-  const unit = namedUnit(access, options.unit, holds);
+  const unit = namedUnit(
+    access,
+    name,
+    holds.filter((hold) => !isOfAll(hold)),
+  );
   await access.request(holdAnnotation, (value) => {
-    wasHeld = parseHolds(value).names.some((hold) => hold.name === unit);
-    return wasHeld ? formatTimedNames(otherHolds(access, value, unit)) : value;
+    wasHeld = parseHolds(value).names.some((hold) => covers(hold.name, unit));
+    return wasHeld ? withoutHoldOf(activeHolds(access.group.spec, value), unit) : value;
   });
   const inSpec = access.group.spec.units.find(({ name }) => name === unit);
   if (inSpec?.hold === true) {
@@ -55,19 +118,18 @@ export async function releaseCommand(access: GroupAccess, options: HoldOptions):
   const idleReason = await whyPending(access);
   if (idleReason !== undefined)
     return done(`${unit} ${what}. ${idleReason}`, { outcome: 'requested', ...fields });
-  if (await untilTrue(access, options.timeout, (status) => isUp(status, unit)))
+  if (await untilTrue(access, timeout, (status) => isUp(status, unit)))
     return done(`${unit} ${what}. It runs beside the primary.`, fields);
   const text = `${unit} ${what}, but does not run yet. To see why, run: ${operatorCommand(access, 'status')}`;
   return timedOut(text, fields);
 }
 
-const howToRelease = (access: GroupAccess, unit: string): string =>
+const howToRelease = (access: GroupAccess, unit: string | undefined): string =>
   access.group.spec.units.find(({ name }) => name === unit)?.hold === true
     ? 'remove "hold: true" from it in spec.units.'
-    : `run: ${operatorCommand(access, 'release', unit)}`;
+    : `run: ${operatorCommand(access, 'release', unit ?? '--all')}`;
 
-async function whereItRuns(access: GroupAccess, unit: string): Promise<string> {
-  const { status } = await access.record();
+function whereItRuns(status: Status, unit: string): string {
   const names = (status.nodes ?? [])
     .map(({ name }) => name)
     .filter((node) => programsOn(status, node).includes(unit));
@@ -86,15 +148,6 @@ function isUp({ heldUnits = [], nodes = [], currentPrimary }: Status, unit: stri
   const isRunning = units.some(({ name, state }) => name === unit && state === 'running');
   return isRunning && !heldUnits.some(({ name }) => name === unit);
 }
-
-/** The holds of other units, except expired ones and those of units that have left the spec. */
-const otherHolds = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly TimedName[] =>
-  parseHolds(value).names.filter(
-    (hold) =>
-      hold.name !== unit &&
-      spec.units.some(({ name }) => name === hold.name) &&
-      (hold.until === undefined || Date.now() < Date.parse(hold.until)),
-  );
 
 /** Finds a unit in the spec or in `more`. The suffix .service or .timer is optional. Throws UnderstudyError. */
 function namedUnit({ group: { spec } }: GroupAccess, name: string, more: readonly TimedName[] = []): string {

@@ -79,3 +79,24 @@ test('two programs that are held at the same moment are both held', async (t) =>
     /^(bot|other)\.service, (bot|other)\.service/,
   );
 });
+
+test('hold --all stops every program, and release --all leaves a hold by name in force', async (t) => {
+  const stage = await GroupStage.start({ unit: true, unitLines: '    - name: other.service\n' });
+  t.after(() => stage.stop());
+  stage.addUnit('other.service', () => '/bin/sleep 1000');
+  await stage.runController();
+  const running = async (...args: string[]): Promise<string[]> => {
+    const { code, err } = await stage.command(...args);
+    assert.equal(code, 0, err);
+    const units = (await stage.status()).nodes?.flatMap((node) => node.units ?? []) ?? [];
+    return units.filter(({ state }) => state === 'running').map(({ name }) => name);
+  };
+  assert.deepEqual(await running('hold', '--all'), []);
+  assert.deepEqual(await running('release', 'other'), ['other.service']);
+  assert.deepEqual(await running('hold', '--all', '--for', '1h'), []);
+  assert.deepEqual(await running('hold', 'other'), []);
+  assert.deepEqual(await running('release', '--all'), ['bot.service']);
+  assert.match((await stage.command('release', '--all')).out, /other\.service has a hold of its own/);
+  for (const args of [['hold'], ['release'], ['hold', 'bot', '--all']])
+    assert.equal((await stage.command(...args)).code, 2);
+});

@@ -51,12 +51,12 @@ export const annotations: Readonly<Record<string, Annotation>> = {
   'understudy.dev/hold': {
     example: 'bot.service, report.service until 2030-01-01T18:00:00Z',
     effect:
-      'Keeps these programs stopped, indefinitely or until the given time. Set by `understudy hold` and `release`.',
+      'Keeps these programs stopped, indefinitely or until the given time. `all`, or `all except bot.service`, stands for every service and timer. Set by `understudy hold` and `release`.',
   },
   'understudy.dev/drain': {
     example: 'a until 2030-01-01T18:00:00Z',
     effect:
-      'Keeps the primary and the programs off these nodes; same format as hold. Set by `understudy drain` and `undrain`.',
+      'Keeps the primary and the programs off these nodes; each name may have an end, as in a hold. Set by `understudy drain` and `undrain`.',
   },
   'understudy.dev/drill': {
     example: 'switchover 2030-01-01T18:00:00Z',
