@@ -110,6 +110,11 @@ export const switchoverSpec = z.strictObject({
     .describe(
       "Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy setup, or node install for each node.",
     ),
+  window: windowSpec
+    .optional()
+    .describe(
+      'When a switchover, failback, drain, rollout or drill may begin, unless it has --force. Absent: at any time. Failovers, and moves away from a primary that fails or shuts down, are not delayed.',
+    ),
 });
 
 export const failbackSpec = z.strictObject({
@@ -125,6 +130,6 @@ export const failbackSpec = z.strictObject({
   window: windowSpec
     .optional()
     .describe(
-      'When an automatic failback may begin. Absent: at any time. Failovers and requests are not delayed.',
+      'When an automatic failback may begin. Absent: within switchover.window, or else at any time. Failovers and requests are not delayed.',
     ),
 });

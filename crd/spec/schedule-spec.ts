@@ -83,7 +83,7 @@ export const windowZone = (timeZone = 'UTC'): string =>
   /^BST$/i.test(timeZone) ? 'Europe/London' : timeZone;
 
 const ambiguousZones = (spec: unknown): readonly Fault[] =>
-  [['backup'], ['drill'], ['failback', 'window']].flatMap((section) => {
+  [['backup'], ['drill'], ['switchover', 'window'], ['failback', 'window']].flatMap((section) => {
     const timeZone = valueAt(spec, ...section, 'timeZone');
     if (typeof timeZone !== 'string' || timeZone.length !== 3 || unambiguous.test(timeZone)) return [];
     const zone = section.includes('window') ? windowZone(timeZone) : timeZone;

@@ -10,7 +10,7 @@ const timeOfDay = (pattern: RegExp, latest: string): z.ZodString =>
 
 const wholeDay = 'for whole days, write from: "00:00" and to: "24:00"';
 
-/** `spec.failback.window`: the hours of the week in which an automatic failback may begin, in local time. */
+/** `switchover.window` and `failback.window`: the hours of the week in which a move may begin, in local time. */
 export const windowSpec = checkAcross(
   z.strictObject({
     days: z

@@ -13,7 +13,7 @@ import { whyNotMoveBack } from '../primary/candidate.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
-import { whyNotReady } from '../primary/standby-readiness.ts';
+import { whyNotReady, windowIsOpen } from '../primary/standby-readiness.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { withAnswer } from '../requests/accept.ts';
 import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
@@ -51,7 +51,7 @@ function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | u
   const obstacle =
     (wanted.kind === 'kill-redis' ? cannotKillRedis(group, move.from) : undefined) ??
     (wanted.kind === 'kill-programs'
-      ? undefined
+      ? windowIsOpen(move)
       : (whyNotMoveBack(group, move.from, to) ?? whyNotReady(move)));
   if (obstacle !== undefined) return obstacle;
   const startTime = stamp(group.wall, group.now);

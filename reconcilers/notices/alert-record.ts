@@ -269,8 +269,8 @@ function keepsAlertOpen(
   { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
-  // FailedOver and Restored have the same condition as a switchover that waits, but must not keep its alert open.
-  if (acknowledged === true || hasMoved(reason)) return false;
+  // These reasons have the same condition as a switchover that is blocked, but must not keep its alert open.
+  if (acknowledged === true || hasMoved(reason) || reason === Reason.WaitingForWindow) return false;
   const topic = topicOf(finding);
   const isCritical = severity === 'critical' && !isLatent(finding);
   // Without connections or a primary, nothing else can be checked.

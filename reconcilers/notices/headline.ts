@@ -25,6 +25,8 @@ const stopsController: Test = ({ reason }) => idleReasons.includes(reason);
 const isOutage: Test = (one) => one.severity === 'critical' && !isLatent(one) && !stopsController(one);
 /** Only `info`, as UnitsPlaced raises the alert. But that takes a few crashes on a new primary. */
 const isFailedProgram: Test = ({ reason }) => reason === Reason.ProgramFailed;
+/** This can last for hours, so it must not hide a fault. */
+const waitsForWindow: Test = ({ reason }) => reason === Reason.WaitingForWindow;
 const isProgress: Test = ({ reason, severity }) => severity === 'info' && reason.endsWith('InProgress');
 
 /** A change of primary does not wait for these: they are its cause, its result, or concern a later move. */
@@ -39,7 +41,7 @@ const ranks: readonly Test[] = [
   isFailedProgram,
   (one) => one.condition === 'Ready' || isDisruption(one),
   ({ reason }) => reason === Reason.ProgramsOverlapped,
-  ({ condition, reason }) => condition === 'PrimaryAsRequested' && !hasMoved(reason),
+  (one) => one.condition === 'PrimaryAsRequested' && !hasMoved(one.reason) && !waitsForWindow(one),
   ({ severity }) => severity === 'critical',
   ({ condition }) => condition === 'FailoverReady',
   ({ severity }) => severity === 'warning',
@@ -128,8 +130,9 @@ export function headlineOf(status: Source): Headline | undefined {
     hasMoved(worst.reason) ||
     worst.reason === Reason.RolloutInProgress;
   if (primary === undefined || isAboutPrimary || stopsController(worst)) return layOut([''], worst);
-  // After a rollback, the requested node has to be fixed first.
-  const caveat = worst.reason === Reason.SwitchoverFailed ? undefined : caveats[worst.condition ?? ''];
+  // After a rollback, the requested node has to be fixed first. Before the window, no handover is due.
+  const isNotDue = worst.reason === Reason.SwitchoverFailed || waitsForWindow(worst);
+  const caveat = isNotDue ? undefined : caveats[worst.condition ?? ''];
   return layOut([`${primary} is primary${caveat ?? ''}.`, `${primary} is primary.`], worst);
 }
 

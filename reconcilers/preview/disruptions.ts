@@ -2,7 +2,10 @@ import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import type { Situation } from '../facts/situation.ts';
+import { successorsOf } from '../primary/choose-successor.ts';
 import { isFailbackManual, requestOf } from '../primary/request.ts';
+import { windowIsOpen } from '../primary/standby-readiness.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
 
 /** A consequence of a proposed edit of the group that its reviewer must know about. */
@@ -78,10 +81,23 @@ function primaryMove(group: GroupFacts, decision: Decision | undefined): Disrupt
   const drainTarget = nodeOf(group, from).isDrained ? 'a node that is not drained' : undefined;
   const to = change?.to ?? requestOf(group, from)?.to ?? drainTarget;
   if (to === undefined || to === from) return undefined;
+  const wait = decision === undefined ? waitForWindow(group, from) : blocked;
+  if (wait?.reason === Reason.WaitingForWindow) {
+    const message = `The primary would move from ${from} later. ${wait.message}`;
+    return { kind: 'move', when: 'later', message, reason: wait.reason };
+  }
   if (decision === undefined || change !== undefined)
     return { kind: 'move', when: 'now', message: `The primary would move from ${from} to ${to}.` };
   const message = `The move from ${from} to ${to} would be refused for now, and made once it is possible. ${blocked?.message ?? 'No node can take over.'}`;
   return { kind: 'move', when: 'later', message, ...(blocked && { reason: blocked.reason }) };
+}
+
+/** The window is the one obstacle that needs no probe. */
+function waitForWindow(group: GroupFacts, current: string): Finding | undefined {
+  const from = nodeOf(group, current);
+  const request = requestOf(group, current);
+  const to = request === undefined ? successorsOf(group, from)[0] : nodeOf(group, request.to);
+  return to && windowIsOpen({ group, from, to, cause: request?.cause ?? Reason.NodeDrained });
 }
 
 /** Predicts an automatic failback. One pass cannot show it, because it waits until the node has been stable. */

@@ -154,6 +154,7 @@ export const switchoverWaits: readonly (string | undefined)[] = [
   Reason.WaitingForSnapshot,
   Reason.WaitingForCatchUp,
   Reason.WaitingForPrograms,
+  Reason.WaitingForWindow,
 ];
 
 /**

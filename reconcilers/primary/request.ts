@@ -1,11 +1,10 @@
-import { nextOpenTime } from '../../crd/spec/window-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { hasAbortedRollout, isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
-import { offWall, onWall } from '../facts/time/wall-clock.ts';
+import { windowOpensAt } from '../facts/time/window-opening.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -84,19 +83,19 @@ export function isPrimaryRequested(group: GroupFacts): boolean {
 }
 
 interface FailbackWait {
-  readonly cause: 'cooldown' | 'window';
+  readonly cause: 'cooldown' | 'failback.window' | 'switchover.window';
   /** The earliest time (ms) at which the failback may begin. */
   readonly until: number;
 }
 
-/** Returns until when the cooldown or `failback.window` delays an automatic failback. A manual one does not wait. */
+/** Returns until when the cooldown or a window delays an automatic failback. Its own window takes precedence. */
 export function failbackWait(group: GroupFacts): FailbackWait | undefined {
-  const { window } = group.spec.failback;
+  const { failback, switchover } = group.spec;
   const cooldownEndsAt = cooldownEnd(group);
-  const earliest = cooldownEndsAt ?? group.now;
-  const wallTime = onWall(group.wall, earliest);
-  const open = window === undefined ? wallTime : nextOpenTime(window, wallTime);
-  if (open > wallTime) return { cause: 'window', until: offWall(group.wall, open) };
+  const earliest = { now: cooldownEndsAt ?? group.now, wall: group.wall };
+  const until = windowOpensAt(failback.window ?? switchover.window, earliest);
+  if (until !== undefined)
+    return { cause: failback.window === undefined ? 'switchover.window' : 'failback.window', until };
   return cooldownEndsAt === undefined ? undefined : { cause: 'cooldown', until: cooldownEndsAt };
 }
 

@@ -1,6 +1,7 @@
 /**
- * Answers whether a standby is ready for a move that can wait: a switchover, drain, failback, rollout or
- * drill. Status and `rehearse` report the same answer. A failover, and a move that ends an outage, never ask.
+ * Answers whether the standby is ready, and the window open, for a move that can wait: a switchover, drain, failback,
+ * rollout or drill. Status and `rehearse` report the same readiness. A failover, and a move that ends an outage, never
+ * ask.
  */
 
 import { forCount } from '../../crd/plural.ts';
@@ -8,12 +9,14 @@ import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { isVacated } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { loadingPrograms } from '../facts/programs/loading.ts';
 import { outdatedPrograms } from '../facts/programs/outdated-code.ts';
 import type { FileMemory } from '../facts/programs/rehearsal.ts';
 import { isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
-import { onWall, pastInstantOf } from '../facts/time/wall-clock.ts';
+import { onWall, pastInstantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { windowOpensAt } from '../facts/time/window-opening.ts';
 import { worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { hasExpired } from '../requests/accept.ts';
@@ -111,14 +114,29 @@ function howToForce({ group, from, to, cause }: Move): Advice {
   return say`run: ${understudy(group, ...move, '--force')}`;
 }
 
+/** A drill or rollout is checked when it begins. After that, it must be able to bring the primary back. */
+const isUnderWay = ({ group: { status }, cause }: Move): boolean =>
+  (cause === Reason.Drill && status.drills?.open !== undefined) ||
+  (cause === Reason.Rollout && status.rollouts?.open !== undefined);
+
 const nothingDiffers: Check<Move> = (move) => {
-  const { group, cause } = move;
-  // A drill or rollout is checked when it begins. After that, it must be able to bring the primary back.
-  const isUnderWay =
-    (cause === Reason.Drill && group.status.drills?.open !== undefined) ||
-    (cause === Reason.Rollout && group.status.rollouts?.open !== undefined);
-  const finding = isUnderWay || isForced(group) ? undefined : firstFinding(differences, move);
+  const finding = isUnderWay(move) || isForced(move.group) ? undefined : firstFinding(differences, move);
   return finding && worded({ ...finding, more: say`To go on regardless, ${howToForce(move)}` });
+};
+
+export const windowIsOpen: Check<Move> = (move) => {
+  const { group, from, to, cause } = move;
+  // An automatic failback has waited for its window already. A node that has left the spec may stop at any moment.
+  const isExempt = cause === Reason.FailbackPolicy || isRemoved(from.spec) || isUnderWay(move);
+  const opensAt =
+    isExempt || isForced(group) ? undefined : windowOpensAt(group.spec.switchover.window, group);
+  if (opensAt === undefined) return undefined;
+  const time = stampSecond(group.wall, opensAt);
+  const fact =
+    cause === Reason.Drill || cause === Reason.Rollout
+      ? `switchover.window is closed until ${time}.`
+      : `The move to ${to.name} waits until ${time}, when switchover.window opens.`;
+  return worded({ reason: Reason.WaitingForWindow, fact, step: say`To go on now, ${howToForce(move)}` });
 };
 
 /** A rollout never goes on with a program that has not loaded. It fails instead, and has its own time limit. */
@@ -136,7 +154,9 @@ const checks: readonly Check<Move>[] = [
   ({ group, from, to }) => lockedOutClients(group, from, to),
   // A drained node that was promoted for its data runs no programs, so the move away from it ends their outage.
   (move) =>
-    isVacated(move.group, move.from) ? undefined : firstFinding([nothingDiffers, programsHaveLoaded], move),
+    isVacated(move.group, move.from)
+      ? undefined
+      : firstFinding([nothingDiffers, windowIsOpen, programsHaveLoaded], move),
 ];
 
 export const whyNotReady = (move: Move): Finding | undefined => firstFinding(checks, move);

@@ -85,6 +85,12 @@ reasons:
     meaning: A warm program is loading on the standby, so a planned move waits before it stops anything.
     remedy: "None: the move begins when it has loaded, or has had its `heartbeat.startupSeconds`."
     repaired: { ground: transient }
+  WaitingForWindow:
+    severity: info
+    meaning: A planned move waits until [`switchover.window`](../maintenance.md#a-window-for-planned-moves) opens, or a rollout or drill was refused outside it. The message says when it opens.
+    remedy: Wait, or move now with `understudy switchover NODE --force`.
+    advice: judgement
+    repaired: notAFault
   WaitingForSnapshot:
     waitsFor: data
     severity: info
@@ -120,7 +126,7 @@ reasons:
       detail: the cause lasts, and each attempt stops healthy programs
   FailedOver:
     severity: info
-    meaning: The primary has moved away from the node in `spec.primary`, usually in a failover. If an automatic failback waits for `failback.window` or the cooldown, the message says until when.
+    meaning: The primary has moved away from the node in `spec.primary`, usually in a failover. If an automatic failback waits for its window or the cooldown, the message says until when.
     remedy: Run `understudy failback`, or set `spec.primary` to the current primary.
     advice: safe
     repaired:

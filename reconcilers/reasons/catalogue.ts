@@ -69,6 +69,7 @@ export const catalogue = {
   "FilesDiffer": {"advice":"judgement","step":"Deploy the same version to both, or force the move with --force."},
   "ClocksDiffer": {"title":"The nodes' clocks differ","advice":"judgement","step":"Synchronise the clocks, or force the move with --force."},
   "WaitingForPrograms": {"severity":"info","waitsFor":"start"},
+  "WaitingForWindow": {"severity":"info","advice":"judgement"},
   "WaitingForSnapshot": {"severity":"info","waitsFor":"data"},
   "WaitingForCatchUp": {"severity":"info","waitsFor":"data"},
   "OldPrimaryHostSilent": {},

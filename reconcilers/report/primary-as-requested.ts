@@ -9,6 +9,7 @@ import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
+import { windowOpensAt } from '../facts/time/window-opening.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { isFailureRecorded } from '../findings/group-state.ts';
 import type { Found, Pass } from '../findings/reported.ts';
@@ -160,9 +161,10 @@ function automaticFailbackText(group: GroupFacts): Advice {
   const wait = failbackWait(group);
   if (wait === undefined)
     return say`${primary} becomes primary again when it has been in sync for failback.stableSeconds.`;
-  const event = wait.cause === 'window' ? 'failback.window opens' : 'the cooldown ends';
+  const event = wait.cause === 'cooldown' ? 'the cooldown ends' : `${wait.cause} opens`;
   const why = `The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}.`;
-  return worded({ why, step: say`To fail back now, run: ${understudy(group, 'failback')}` });
+  const force = windowOpensAt(group.spec.switchover.window, group) === undefined ? [] : ['--force'];
+  return worded({ why, step: say`To fail back now, run: ${understudy(group, 'failback', ...force)}` });
 }
 
 /** Returns why the primary has not moved off its drained node, or undefined if that node is not drained. */

@@ -60,10 +60,11 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   }
   const from = overdueSince(group, lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
+  const inWindow = group.spec.switchover.window === undefined ? '' : ', and switchover.window is open';
   return worded({
     reason: Reason.DrillOverdue,
     fact: `No drill has passed since ${formatTime(from)}.`,
-    why: 'One of the schedule begins only while the group is healthy and FailoverReady.',
+    why: `One of the schedule begins only while the group is healthy and FailoverReady${inWindow}.`,
     step: say`To hold one now, run: ${command}`,
   });
 }

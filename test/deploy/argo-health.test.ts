@@ -81,6 +81,7 @@ const cases: readonly (readonly [string, object, string, RegExp])[] = [
     'Degraded',
     /^SwitchoverFailed: Why\.$/,
   ],
+  ['a switchover waits for its window', notAsRequested('WaitingForWindow'), 'Healthy', /^Why\.$/],
   ['the group has failed over', notAsRequested('FailedOver'), 'Healthy', /^Ready/],
   ['a restore has moved the primary', notAsRequested('Restored'), 'Healthy', /^Ready/],
   ['nobody has looked yet', { ...well, status: undefined }, 'Progressing', /No controller/],

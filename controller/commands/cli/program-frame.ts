@@ -74,7 +74,7 @@ export interface ForceFlag {
 /** The flag of every command that moves the primary. */
 export const forceOption = [
   '--force',
-  "go on although the standby's files or clock differ, or its programs are loading",
+  "go on although the standby's files or clock differ, its programs are loading, or switchover.window is closed",
 ] as const;
 
 export const shouldWait = ({ wait, namespace }: WaitFlags): boolean => wait ?? namespace === undefined;

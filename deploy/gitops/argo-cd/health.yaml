@@ -57,8 +57,12 @@ data:
     if not isWell then
       return health("Degraded", ready.reason .. ": " .. ready.message)
     end
-    -- A refused or rolled-back switchover. After a failover or a restore the group is healthy on another node.
     local requested = seen.PrimaryAsRequested
+    -- Not Progressing: a sync would wait for hours, and apply no other commit meanwhile.
+    if requested ~= nil and requested.reason == "WaitingForWindow" then
+      return health("Healthy", requested.message)
+    end
+    -- A refused or rolled-back switchover. After a failover or a restore the group is healthy on another node.
     if requested ~= nil and requested.status == "False" and requested.reason ~= "FailedOver" and requested.reason ~= "Restored" then
       return health("Degraded", requested.reason .. ": " .. requested.message)
     end

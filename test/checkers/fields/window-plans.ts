@@ -1,27 +1,28 @@
 import { put } from './document-edit.ts';
 import type { FieldPlan } from './field-plan.ts';
 
-/** Always open, so that a failback in these tests does not depend on the hour. */
+/** Always open, so that a move in these tests does not depend on the hour. */
 const always = { from: '00:00', to: '24:00' };
 
-/** A field of spec.failback.window, which is only there as a whole. */
+/** A field of both windows, each of which is only there as a whole. */
 const window = (
   name: string,
   taken: readonly unknown[],
   refused: readonly (readonly [value: unknown, says: RegExp, index?: string])[],
-): FieldPlan => ({
-  field: `failback.window.${name}${Array.isArray(taken[0]) ? '[]' : ''}`,
-  valid: taken.map((value) => ({
-    what: String(value),
-    edit: put('failback.window', { ...always, [name]: value }),
-  })),
-  invalid: refused.map(([value, says, index = '']) => ({
-    what: JSON.stringify(value),
-    edit: put('failback.window', { ...always, [name]: value }),
-    at: `failback.window.${name}${index}`,
-    says,
-  })),
-});
+): FieldPlan[] =>
+  ['switchover.window', 'failback.window'].map((path) => ({
+    field: `${path}.${name}${Array.isArray(taken[0]) ? '[]' : ''}`,
+    valid: taken.map((value) => ({
+      what: String(value),
+      edit: put(path, { ...always, [name]: value }),
+    })),
+    invalid: refused.map(([value, says, index = '']) => ({
+      what: JSON.stringify(value),
+      edit: put(path, { ...always, [name]: value }),
+      at: `${path}.${name}${index}`,
+      says,
+    })),
+  }));
 
 export const windowPlans: readonly FieldPlan[] = [
   window(
@@ -52,4 +53,4 @@ export const windowPlans: readonly FieldPlan[] = [
       ['', /at least 1|empty/],
     ],
   ),
-];
+].flat();

@@ -38,9 +38,14 @@ const failedOver = {
   status: { ...settledStatus, lastRequestedPrimary: 'ct101' },
 };
 const moves = 'move now, stop now';
+const { spec: liveSpec, now } = groupView().situation;
+const hour = (ahead: number): string => new Date(now + ahead * 3_600_000).toISOString().slice(11, 16);
+const switchover = { ...liveSpec.switchover, window: { from: hour(2), to: hour(3) } };
 
 const cases: Readonly<Record<string, readonly [Case, string]>> = {
   'another primary': [{ spec: { primary: 'ct101' } }, moves],
+  'another primary outside the window': [{ spec: { primary: 'ct101', switchover } }, 'move later'],
+  'a hold of all programs': [{ overrides: { holds: [{ unit: 'all' }] } }, 'stop now'],
   'a drained primary': [{ overrides: { drains: [{ node: 'ct100' }] } }, moves],
   'a drained standby': [{ overrides: { drains: [{ node: 'ct101' }] } }, ''],
   'a hold': [{ overrides: { holds: [{ unit: 'equity.service' }] } }, 'stop now'],

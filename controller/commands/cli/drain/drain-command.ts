@@ -13,11 +13,11 @@ import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
-import type { WaitFlags } from '../program-frame.ts';
-import { moveStep } from '../switchover/move-verdict.ts';
+import type { ForceFlag, WaitFlags } from '../program-frame.ts';
+import { longWindowWait, moveStep } from '../switchover/move-verdict.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface DrainOptions extends WaitFlags {
+interface DrainOptions extends WaitFlags, ForceFlag {
   readonly node: string;
   /** How long (ms) it stays drained; absent: until undrain. */
   readonly forMs?: number | undefined;
@@ -48,15 +48,17 @@ export async function drainCommand(
   const idleReason = await whyPending(access);
   const seconds = options.wait === true ? options.timeout : checkSeconds;
   const result =
-    idleReason === undefined ? await followDrain(terminal, access, { node, before, seconds }) : 'timeout';
+    idleReason === undefined
+      ? await followDrain(terminal, access, { ...options, before, seconds })
+      : 'timeout';
   const isDrained = result === 'done';
   // The controller writes status before it acts. Give it time to make the other node independent of this one.
   if (isDrained) await delay(settleMs);
   const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
   const undrain = operatorCommand(access, 'undrain', node);
   const { status } = await access.record();
-  // After a rollback, the obstacle ends with its own command.
-  const next = hasFailed(status, node) ? '' : ` ${nextStep(access, options, undrain)}`;
+  // After a rollback, the obstacle ends with its own command. Others may too, so the next step gets its own line.
+  const next = hasFailed(status, node) ? '' : `\n${nextStep(access, options, undrain)}`;
   const text = isDrained
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
     : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? whyNotDrained(status, node)}${next}`;
@@ -75,13 +77,15 @@ const differences: readonly (string | undefined)[] = [Reason.FilesDiffer, Reason
 async function followDrain(
   terminal: Terminal,
   access: GroupAccess,
-  { node, before, seconds }: { readonly node: string; readonly before: Status; readonly seconds: number },
+  { node, force, before, seconds }: DrainOptions & { readonly before: Status; readonly seconds: number },
 ): Promise<'done' | 'refused' | 'failed' | 'timeout'> {
   const differs = (status: Status): boolean =>
     status.currentPrimary === node && differences.includes(conditionOf(status, 'PrimaryAsRequested')?.reason);
   const progress = new LiveProgress(terminal);
   return firstResult(access, seconds, (status) => {
     if (differs(status) && !differs(before)) return 'refused';
+    const mayWait = status.currentPrimary === node && force !== true;
+    if (mayWait && longWindowWait(status, access.group.spec, seconds) !== undefined) return 'refused';
     if (hasFailed(status, node) && !hasFailed(before, node)) return 'failed';
     const { transition, currentPrimary } = status;
     const step = (transition?.from ?? currentPrimary) === node && moveStep(status, transition?.to ?? '');

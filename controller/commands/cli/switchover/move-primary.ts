@@ -3,6 +3,7 @@ import type { Status } from '../../../../crd/status.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { unreadyReasons } from '../../../../reconcilers/primary/standby-readiness.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { formatTime } from '../../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
@@ -21,10 +22,10 @@ import {
 import { knowsLessThanController, probeBeforeChange, reliableProbe } from '../../operations/probe.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome.ts';
-import type { TimeoutFlags } from '../program-frame.ts';
+import type { ForceFlag, TimeoutFlags } from '../program-frame.ts';
 import { warnOfSyncAndEdit } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
-import { type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
+import { longWindowWait, type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
 
 /** What is known about a change of primary before it is requested. */
 interface CheckedMove {
@@ -72,7 +73,7 @@ export async function movePrimary(
   terminal: Terminal,
   access: GroupAccess,
   move: CheckedMove,
-  flags: TimeoutFlags,
+  flags: TimeoutFlags & ForceFlag,
 ): Promise<CommandOutcome> {
   const { to } = move.request;
   const { refusal } = move;
@@ -82,7 +83,7 @@ export async function movePrimary(
   }
   return warnOfSyncAndEdit(terminal, access, { primary: to }, () => {
     const progress = new LiveProgress(terminal);
-    return submitAndFollow(progress, access, move, flags.timeout).finally(() => progress.end());
+    return submitAndFollow(progress, access, move, flags).finally(() => progress.end());
   });
 }
 
@@ -90,12 +91,14 @@ async function submitAndFollow(
   progress: LiveProgress,
   access: GroupAccess,
   { recorded, from, request }: CheckedMove,
-  timeoutSeconds: number,
+  { timeout, force }: TimeoutFlags & ForceFlag,
 ): Promise<CommandOutcome> {
   const { to } = request;
   const isNew = await submitMove(access, request);
   let message = `the controller has not started the switchover to ${to} yet`;
-  const following = followStatus(access, timeoutSeconds - progress.seconds, (status) => {
+  const following = followStatus(access, timeout - progress.seconds, (status): MoveVerdict | undefined => {
+    const wait = force === true ? undefined : longWindowWait(status, access.group.spec, timeout);
+    if (wait !== undefined) return { kind: 'refused', reason: Reason.WaitingForWindow, message: wait };
     const step = moveStep(status, to);
     if (step !== undefined) progress.step(step);
     message = step ?? message;

@@ -1,3 +1,5 @@
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { nextOpenTime } from '../../../../crd/spec/window-spec.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
@@ -80,6 +82,18 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   if (asRequested.reason === available?.reason) return undefined;
   const { reason, message } = asRequested;
   return { kind: 'refused', reason, message };
+}
+
+/** Returns the controller's message if a move waits for `switchover.window`, and that stays closed for `seconds`. */
+export function longWindowWait(
+  status: Status,
+  { switchover: { window } }: FailoverGroupSpec,
+  seconds: number,
+): string | undefined {
+  const condition = conditionOf(status, 'PrimaryAsRequested');
+  if (condition?.reason !== Reason.WaitingForWindow || window === undefined) return undefined;
+  const now = Date.now();
+  return nextOpenTime(window, now) - now > seconds * 1000 ? condition.message : undefined;
 }
 
 /** True once a rollback has started the programs again. A program that is slow to stop delays that. */

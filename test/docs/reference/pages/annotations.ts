@@ -36,7 +36,7 @@ export const annotations: Readonly<Record<string, Annotation>> = {
   'understudy.dev/force': {
     example: '2030-01-01T18:00:00Z',
     effect:
-      'Lets one move that begins within a minute of that time go to a standby that is [not ready](../maintenance.md#is-the-standby-ready). Set by `--force`.',
+      'Lets one move that begins within a minute of that time go to a standby that is [not ready](../maintenance.md#is-the-standby-ready), and outside `switchover.window`. Set by `--force`.',
   },
   'understudy.dev/retry-logins': {
     example: '2030-01-01T18:00:00Z',
