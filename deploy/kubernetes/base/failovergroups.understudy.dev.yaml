@@ -980,6 +980,47 @@ spec:
                       default: 30
                       minimum: 0
                       maximum: 300
+                    window:
+                      description: "When a switchover, failback, drain, rollout or drill may begin, unless it has --force. Absent: at any time. Failovers, and moves away from a primary that fails or shuts down, are not delayed."
+                      type: object
+                      required:
+                        - from
+                        - to
+                      properties:
+                        days:
+                          description: "Days on which the window opens. Absent: every day."
+                          type: array
+                          items:
+                            description: A day of the week.
+                            type: string
+                            enum:
+                              - Mon
+                              - Tue
+                              - Wed
+                              - Thu
+                              - Fri
+                              - Sat
+                              - Sun
+                          minItems: 1
+                          maxItems: 7
+                        from:
+                          description: Local time at which the window opens.
+                          type: string
+                          maxLength: 5
+                          pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                        to:
+                          description: Local time at which it closes. A time before from is on the next day.
+                          type: string
+                          maxLength: 5
+                          pattern: ^(([01][0-9]|2[0-3]):[0-5][0-9]|24:00)$
+                        timeZone:
+                          description: "IANA time zone of the window. Absent: UTC."
+                          type: string
+                          minLength: 1
+                          maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.from != self.to
+                          message: 'from and to must differ: for whole days, write from: "00:00" and to: "24:00"'
                 failback:
                   description: Whether to move back after a failover.
                   type: object
@@ -1000,7 +1041,7 @@ spec:
                       minimum: 0
                       maximum: 2592000
                     window:
-                      description: "When an automatic failback may begin. Absent: at any time. Failovers and requests are not delayed."
+                      description: "When an automatic failback may begin. Absent: within switchover.window, or else at any time. Failovers and requests are not delayed."
                       type: object
                       required:
                         - from
