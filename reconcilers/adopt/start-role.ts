@@ -2,6 +2,7 @@
  * Finds a server that would start as a replica again after a failover has promoted it. It would then copy the old
  * primary, without the resync guard, and lose every write since.
  */
+import { hasStartedAsPrimary } from '../facts/replication/replica-start.ts';
 import { type LoadedConfig, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import type { Finding } from '../reasons.ts';
 
@@ -32,8 +33,7 @@ function whyUnsaved({ config, processId, dataFolder }: StartView): string | unde
 
 export function fixedReplicaRole(name: string, start: StartView): Finding | undefined {
   const { replicaOf, roleCommands } = start;
-  // A server that started as a primary needs exactly one command to become a replica.
-  const startedAsPrimary = roleCommands === (replicaOf === undefined ? 0 : 1);
+  const startedAsPrimary = hasStartedAsPrimary(replicaOf === undefined ? 'primary' : 'replica', roleCommands);
   const why = whyUnsaved(start);
   if (startedAsPrimary || why === undefined) return undefined;
   const fact =

@@ -103,7 +103,13 @@ const topics: readonly Topic[] = [
     title: 'A failover is at risk',
     outage: {
       title: 'No failover is possible',
-      reasons: [...standbyDownReasons, Reason.CandidatePriorityZero, Reason.FailoverIsManual, Reason.Paused],
+      reasons: [
+        ...standbyDownReasons,
+        Reason.CandidatePriorityZero,
+        Reason.CandidateStartsAsReplica,
+        Reason.FailoverIsManual,
+        Reason.Paused,
+      ],
     },
     resolvedTitle: 'A failover would succeed now',
   },

@@ -1,12 +1,14 @@
 /** The wording of the findings with which candidate.ts rejects a node. */
 
 import { plural } from '../../crd/plural.ts';
+import type { ReplicaStart } from '../../crd/status/failover-status.ts';
 import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { whyNoResync } from '../facts/causes/resync-wait.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { keepInConfig, redisCommand } from '../facts/redis-command.ts';
 import { otherAddresses } from '../facts/replication/node-addresses.ts';
 import { addressText } from '../facts/replication/replication-addresses.ts';
@@ -57,6 +59,20 @@ export function priorityZero({ group, node }: Pair): Finding {
     fact: `${node.name} has replica-priority 0, so it never becomes primary.`,
     step: say`To allow it, run on ${node.name}: ${redisCommand(group.spec, node, ['CONFIG', 'SET', 'replica-priority', '100'])}`,
     more: keepInConfig,
+  });
+}
+
+export function startsAsReplica({ group, node, from }: Pair, { isUncertain }: ReplicaStart): Finding {
+  const { name } = node;
+  const isPrimaryDown = from.data === undefined;
+  const restart = `Restart ${name} without replicaof, on its command line or in its config file.`;
+  const promote = say`To promote it anyway, run: ${understudy(group, 'switchover', name)}`;
+  return worded({
+    reason: Reason.CandidateStartsAsReplica,
+    fact: `Redis on ${name} ${isUncertain ? 'may have been' : 'was'} started with replicaof, and cannot save another role.`,
+    why: 'It is not promoted, because its next start would replace its data with an older copy.',
+    step: isPrimaryDown ? `Bring Redis on ${from.name} back.` : restart,
+    more: isPrimaryDown ? promote : 'The controller then makes it a replica.',
   });
 }
 

@@ -8,6 +8,7 @@ import { faultOn } from '../facts/internal.ts';
 import { lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
+import { lastingReplicaStart } from '../facts/replication/replica-start.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
@@ -26,6 +27,7 @@ import {
   notReplica,
   priorityZero,
   sidelinedNode,
+  startsAsReplica,
   stillSyncing,
   stoppingNode,
   tooSmall,
@@ -40,10 +42,25 @@ import {
   wasNotEmptied,
   withGiveUpAdvice,
 } from './enough-data.ts';
+import { requestedPrimary } from './request.ts';
 import { branchedOff, followsOlderData, isStale } from './stale-primary.ts';
 
 const mayBePromoted: Check<Candidacy> = (candidacy) =>
   candidacy.node.isNeverPromoted ? priorityZero(candidacy) : undefined;
+
+/** Rejects a node that would copy the old primary at its next start, and so lose every write since its promotion. */
+const keepsRoleAtStart: Check<Candidacy> = (candidacy) => {
+  const { group, node, from, planned, accepted, isStale, data } = candidacy;
+  const { transition, failedAttempt } = group.status;
+  // A refusal helps only before the node has accepted writes, and while the old primary may still have the data.
+  const isDecided = [from.name, transition?.to, failedAttempt?.back].includes(node.name);
+  if (isDecided || data.role === 'primary' || (isStale && !planned)) return undefined;
+  // An operator may take the risk to end an outage.
+  const isChosen = accepted || requestedPrimary(group, from.name) === node.name;
+  if (isChosen && !planned && from.primary === undefined) return undefined;
+  const start = lastingReplicaStart(group, node);
+  return start && startsAsReplica(candidacy, start);
+};
 
 /** Clients find the primary by its host name, so they would write to both. */
 const hasNoPrimaryTwin: Check<Candidacy> = ({ node, data }) =>
@@ -136,6 +153,7 @@ const checks: readonly Check<Candidacy>[] = [
   aofWorks,
   hasEnoughMemory /* safeguard: has-room */,
   mayBePromoted,
+  keepsRoleAtStart,
   hasNoPrimaryTwin,
 ];
 

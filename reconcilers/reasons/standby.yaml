@@ -117,6 +117,10 @@ reasons:
     remedy: To allow promotion, set `replica-priority 100` there.
     advice: safe
     repaired: { ground: deliberate }
+  CandidateStartsAsReplica:
+    meaning: The standby was started with `replicaof`, and cannot save another role. It is not promoted, because its next start would replace its data with an older copy.
+    remedy: Restart it [without `replicaof`](../docker.md#a-standby-that-starts-as-a-replica), or fix `ConfigFileNotWritten`.
+    repaired: { ground: reach }
   CandidateHostSilent:
     meaning: The standby's host is unreachable, so programs cannot start there.
     remedy: Check sshd and the network; run `understudy doctor`.

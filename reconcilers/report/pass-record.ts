@@ -4,6 +4,7 @@ import { type Fault, faultReasons, type Internal } from '../../crd/status/intern
 import type { Condition } from '../../crd/status.ts';
 import { damagedAof } from '../facts/causes/damaged-aof.ts';
 import { isVacated } from '../facts/drained-nodes.ts';
+import { replicaStartOf } from '../facts/replication/replica-start.ts';
 import { podLoss } from '../findings/pods.ts';
 import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { firstAofOf } from '../plan/settings/first-aof.ts';
@@ -27,6 +28,7 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
       const isOn = lastPersistence(status, node);
       return isOn === undefined ? [] : [{ node: node.name, isOn }];
     }),
+    replicaStarts: nodes.flatMap((node) => replicaStartOf(pass.group, node) ?? []),
     vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, findings),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,

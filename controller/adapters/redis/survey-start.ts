@@ -3,9 +3,8 @@ import { type Command, list, textOf } from './answers.ts';
 import { replyOf } from './epoch-claim.ts';
 import { parseInfo } from './probe/info.ts';
 import { loadedConfig } from './probe/loaded-config.ts';
+import { roleCommandsIn } from './probe/role-commands.ts';
 import type { Connection } from './transport/connection.ts';
-
-const roleCommandCalls = /(?<=^cmdstat_(?:replicaof|slaveof|failover):calls=)\d+/gm;
 
 /** Reads what `adopt` can learn of how a server was started. undefined: it did not answer. */
 export async function surveyStart(
@@ -24,11 +23,10 @@ export async function surveyStart(
   const text = textOf(everything);
   const info = parseInfo(text);
   const host = info.get('master_host');
-  const calls: readonly string[] = text.match(roleCommandCalls) ?? [];
   return {
     config: config.value,
     ...(host !== undefined && { replicaOf: { host, port: Number(info.get('master_port')) } }),
-    roleCommands: calls.reduce((sum, one) => sum + Number(one), 0),
+    roleCommands: roleCommandsIn(text),
     processId: Number(/^process_id:(\d+)/m.exec(text)?.[1]),
     dataFolder: list(dir)[1] ?? '',
   };

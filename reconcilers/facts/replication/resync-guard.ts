@@ -20,6 +20,8 @@ export interface GuardView {
    * a restart.
    */
   readonly needsSave?: boolean;
+  /** How many commands since its start could have changed its role. Absent: this probe did not ask. */
+  readonly roleCommands?: number;
   readonly aclFile?: string;
   /** Its `aclfile` may have a guard user enabled, and ACL SAVE could not overwrite it. */
   readonly hasAclSaveFailed?: boolean;

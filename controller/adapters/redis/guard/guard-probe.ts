@@ -1,6 +1,7 @@
 import type { GuardView } from '../../../../reconcilers/facts/replication/resync-guard.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, isDenial, textOf } from '../answers.ts';
+import { roleCommandsIn } from '../probe/role-commands.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
@@ -18,6 +19,7 @@ export class GuardProbe {
   #permittedOn: object | undefined;
   #probesLeft = 0;
   #users: Answer | undefined;
+  /** From the last full probe, if that asked. An older answer may be of another process. */
   #commandStats: Answer | undefined;
   #last: { readonly state: GuardState; readonly fresh: Deadline } | undefined;
 
@@ -36,13 +38,13 @@ export class GuardProbe {
 
   take(connection: object, answerTo: (question: Command) => Answer | undefined): void {
     const users = answerTo(listUsers);
+    this.#commandStats = answerTo(countCommands);
     if (users === undefined) return;
     this.forget();
     if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.noteDenial();
     else if ('value' in users) {
       this.#permittedOn = connection;
       this.#users = users;
-      this.#commandStats = answerTo(countCommands);
     }
   }
 
@@ -67,7 +69,9 @@ export class GuardProbe {
 
   view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
     const masteruser = settings.get('masteruser');
-    if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
+    const stats = textOf(this.#commandStats);
+    const counted = stats.includes('cmdstat_') && { roleCommands: roleCommandsIn(stats, textOf(info)) };
+    if (this.#users === undefined) return { isOn: isGuardUser(masteruser), ...counted };
     const masterauth = settings.get('masterauth');
     const replies = { info, masteruser, masterauth, users: this.#users, counts: this.#commandStats };
     const aclFile = settings.get('aclfile');
@@ -75,9 +79,10 @@ export class GuardProbe {
     this.#last = { state, fresh: new Deadline(maxStateAgeMs) };
     return {
       ...state.view,
+      ...counted,
       ...(aclFile ? { aclFile } : {}),
       // A plain `cmdstat_acl` means Redis 6.2, which does not count subcommands, so that ACL SAVE cannot be detected.
-      ...(/^cmdstat_acl:/m.test(textOf(this.#commandStats)) && { hidesSaves: true }),
+      ...(/^cmdstat_acl:/m.test(stats) && { hidesSaves: true }),
     };
   }
 }

@@ -5672,6 +5672,25 @@ spec:
                           type: integer
                           format: int64
                           minimum: 0
+                    replicaStarts:
+                      description: The nodes that have saved no role since
+                      type: array
+                      items:
+                        description: A Redis that started as a replica without the resync guard
+                        type: object
+                        required:
+                          - node
+                          - runId
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          runId:
+                            description: run_id of its Redis
+                            type: string
+                          isUncertain:
+                            description: Its role was changed before a controller saw it, so it may have started as a primary
+                            type: boolean
                     restartFirst:
                       description: The primary is restarted instead of replaced, and no standby has been in sync with it since
                       type: object
