@@ -8,12 +8,22 @@ import { monotonicMs } from './traffic/monotonic.ts';
 export interface BotSettings {
   readonly bot: string;
   readonly node: string;
-  readonly endpoints: readonly Endpoint[];
+  /** The servers to try, each with the name of its node. */
+  readonly endpoints: readonly (Endpoint & { readonly name: string })[];
   readonly passwordFile: string;
   readonly records: string;
   /** While this file exists, the bot ignores SIGTERM. */
   readonly deafFile?: string;
 }
+
+export interface BotAck {
+  readonly at: number;
+  /** The node whose Redis acknowledged the write. */
+  readonly server: string;
+}
+
+/** The key and value that a bot writes as its heartbeat. */
+export const heartbeatOf = (bot: string): [key: string, value: string] => [`bot:${bot}`, String(Date.now())];
 
 /** One run of a bot's process, parsed from its log. Times are in monotonic ms. */
 export interface BotRun {
@@ -24,13 +34,13 @@ export interface BotRun {
   readonly start: number;
   /** The times of its work cycles, ascending. */
   readonly ticks: readonly number[];
-  /** The times at which Redis acknowledged its writes, ascending. */
-  readonly acks: readonly number[];
+  /** Its acknowledged writes, oldest first. */
+  readonly acks: readonly BotAck[];
   /** The time of its last log entry of any kind. */
   readonly last: number;
 }
 
-type Kind = 'start' | 'tick' | 'ack' | 'end';
+type Entry = [kind: 'start' | 'tick' | 'end'] | [kind: 'ack', server: string];
 
 /** A bot's log, one file per run. Writes are unbuffered, so no entry is lost when the process is killed. */
 export class BotRecord {
@@ -43,8 +53,8 @@ export class BotRecord {
     this.note('start');
   }
 
-  note(kind: Kind): void {
-    writeSync(this.#descriptor, `${kind} ${monotonicMs().toFixed(3)}\n`);
+  note(...[kind, ...server]: Entry): void {
+    writeSync(this.#descriptor, `${[kind, monotonicMs().toFixed(3), ...server].join(' ')}\n`);
   }
 }
 
@@ -62,15 +72,19 @@ export function readBotRuns(folder: string, onlyNode?: string): BotRun[] {
 
 /** Ignores an incomplete last line. Returns undefined if the process has not logged its start. */
 export function parseBotRun(text: string, who: Pick<BotRun, 'bot' | 'node' | 'pid'>): BotRun | undefined {
-  const times: Record<Kind, number[]> = { start: [], tick: [], ack: [], end: [] };
+  const ticks: number[] = [];
+  const acks: BotAck[] = [];
+  let start: number | undefined;
   let last = Number.NEGATIVE_INFINITY;
   for (const line of text.split('\n').slice(0, -1)) {
-    const [kind, time] = line.split(' ');
-    times[kind as Kind].push(Number(time));
-    last = Math.max(last, Number(time));
+    const [kind, time, server = ''] = line.split(' ');
+    const at = Number(time);
+    if (kind === 'start') start ??= at;
+    else if (kind === 'tick') ticks.push(at);
+    else if (kind === 'ack') acks.push({ at, server });
+    last = Math.max(last, at);
   }
-  const [start] = times.start;
-  return start === undefined ? undefined : { ...who, start, ticks: times.tick, acks: times.ack, last };
+  return start === undefined ? undefined : { ...who, start, ticks, acks, last };
 }
 
 /**
@@ -122,6 +136,6 @@ export function allWorkOn(
   { node, since }: { node: string; since: number },
 ): boolean {
   return bots.every((bot) =>
-    runs.some((run) => run.bot === bot && run.node === node && (run.acks.at(-1) ?? 0) > since),
+    runs.some((run) => run.bot === bot && run.node === node && (run.acks.at(-1)?.at ?? 0) > since),
   );
 }

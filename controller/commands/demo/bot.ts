@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { BotRecord, type BotSettings } from './bot-record.ts';
+import { BotRecord, type BotSettings, heartbeatOf } from './bot-record.ts';
 
 const tickMs = 10;
 /** Number of ticks between checks that the bot's log file still exists. */
@@ -28,9 +28,9 @@ async function run(settingsFile: string): Promise<void> {
   let writing = false;
   const write = async () => {
     writing = true;
-    // This key is the bot's heartbeat.
-    const outcome = await client.set(`bot:${settings.bot}`, String(Date.now()));
-    if (outcome.kind === 'acked') record.note('ack');
+    const server = settings.endpoints.find((one) => one === client.endpoint)?.name ?? '';
+    const outcome = await client.set(...heartbeatOf(settings.bot));
+    if (outcome.kind === 'acked') record.note('ack', server);
     writing = false;
   };
   const tick = () => {

@@ -68,7 +68,7 @@ async function writeNode(stage: Stage, node: NodeName): Promise<void> {
     const settings: BotSettings = {
       bot,
       node,
-      endpoints: nodeNames.map((name) => ({ host: '127.0.0.1', port: stage.address[name].port })),
+      endpoints: nodeNames.map((name) => ({ name, host: '127.0.0.1', port: stage.address[name].port })),
       passwordFile: join(stage.folder, 'redis-password'),
       records: stage.records,
     };

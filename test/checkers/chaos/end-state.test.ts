@@ -21,7 +21,15 @@ const replica: NodeEnd = {
   hasLast: true,
   missing: new Set(),
 };
-const run: BotRun = { bot: 'bot', node: 'a', pid: 1, start: 0, ticks: [], acks: [now - 20], last: now };
+const run: BotRun = {
+  bot: 'bot',
+  node: 'a',
+  pid: 1,
+  start: 0,
+  ticks: [],
+  acks: [{ at: now - 20, server: 'a' }],
+  last: now,
+};
 const last: WriteRecord = { writer: 0, seq: 9, sent: stopped - 1, answered: stopped, node: 'a' };
 
 const end = (change: Partial<EndView> = {}): EndView => ({
@@ -75,7 +83,7 @@ const cases: readonly (readonly [what: string, view: EndView, expected: RegExp])
   ['a bot that runs twice', end({ botRuns: [run, { ...run, pid: 2 }] }), /^bot runs on a and a at the end/],
   [
     'a bot that writes nothing',
-    end({ botRuns: [{ ...run, acks: [now - 9_000] }] }),
+    end({ botRuns: [{ ...run, acks: [{ at: now - 9_000, server: 'a' }] }] }),
     /^bot writes nothing at the end/,
   ],
   [

@@ -72,7 +72,7 @@ function astrayBot(bot: string, leader: string, { botRuns, now }: EndView): stri
     const places = runs.map(({ node }) => node).join(' and ') || 'no node';
     return [`${bot} runs on ${places} at the end, and ${leader} leads`];
   }
-  return (run.acks.at(-1) ?? 0) > now - lastWorkMs ? [] : [`${bot} writes nothing at the end`];
+  return (run.acks.at(-1)?.at ?? 0) > now - lastWorkMs ? [] : [`${bot} writes nothing at the end`];
 }
 
 function astrayWriters(leader: NodeEnd, { acked, stopped }: EndView): string[] {

@@ -216,7 +216,7 @@ export class LabStage extends ChaosStage {
     const dropIn = '[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=no\n';
     writeFileSync(join(units, `${redisUnit}.d/chaos.conf`), dropIn);
     for (const bot of bots) {
-      const endpoints = [{ host: '127.0.0.1', port }];
+      const endpoints = [{ name: node, host: '127.0.0.1', port }];
       const passwordFile = '/etc/quantshift/redis-password';
       const settings: BotSettings = { bot, node, endpoints, passwordFile, records, deafFile };
       writeFileSync(this.root(node, `/etc/${bot}.json`), JSON.stringify(settings));

@@ -187,7 +187,7 @@ export class LocalStage extends ChaosStage {
     const settings: BotSettings = {
       bot,
       node,
-      endpoints: this.#stage.nodes.map(({ endpoint }) => endpoint),
+      endpoints: this.#stage.nodes.map(({ name, endpoint }) => ({ name, ...endpoint })),
       passwordFile: this.passwordFile,
       records: this.#records,
       deafFile: this.deafFile(node),

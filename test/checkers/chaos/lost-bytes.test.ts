@@ -53,8 +53,21 @@ test('what the old primary took alone until it was in sync again is of what was 
       },
     );
   const all = bytes + alone.reduce((sum, one) => sum + streamBytes(one), 0);
-  assert.deepEqual(checkHistory(history(all + 20_000)).problems, []);
-  assert.match(checkHistory(history(all + 60_000)).problems.join(), /far more than was lost/);
+  assert.deepEqual(checkHistory(history(all + 2_000)).problems, []);
+  assert.match(checkHistory(history(all + 4_000)).problems.join(), /far more than was lost/);
+});
+
+test("the bots' writes count as lost only if the old primary acknowledged them", () => {
+  const problems = (server: string, lostBytes: number): string => {
+    const acks = Array.from({ length: 200 }, (_, turn) => ({ at: 11_000 + turn * 5, server }));
+    const botRuns = [{ bot: 'equity-bot', node: 'b', pid: 1, start: 10_900, ticks: [], acks, last: 12_000 }];
+    const more = { botRuns, rejoined: [{ node: 'a', at: 12_500 }] };
+    return checkHistory(failover({ lostBytes, lostBytesExact: true }, more)).problems.join();
+  };
+  const all = bytes + 200 * 54;
+  assert.equal(problems('a', all), '');
+  assert.match(problems('a', all + 2_500), /far more than was lost/);
+  assert.match(problems('b', all), /far more than was lost/);
 });
 
 test('by how much an estimate was too high is told', () => {

@@ -17,10 +17,16 @@ export function keyOf({ writer, seq }: Pick<WriteRecord, 'writer' | 'seq'>): str
   return `chaos:${writer}:${seq}`;
 }
 
-/** What a write takes in the stream to a replica: `SET key seq` as Redis sends it on (redis.io: RESP). */
+/** The size of a command in the replication stream (redis.io: RESP). */
+export function commandBytes(...args: readonly string[]): number {
+  return args.reduce(
+    (sum, word) => sum + `$${word.length}\r\n${word}\r\n`.length,
+    `*${args.length}\r\n`.length,
+  );
+}
+
 export function streamBytes(record: Pick<WriteRecord, 'writer' | 'seq'>): number {
-  const args = ['SET', keyOf(record), String(record.seq)];
-  return args.reduce((sum, word) => sum + `$${word.length}\r\n${word}\r\n`.length, '*3\r\n'.length);
+  return commandBytes('SET', keyOf(record), String(record.seq));
 }
 
 /** The file of all acknowledged writes, appended to without a buffer. */

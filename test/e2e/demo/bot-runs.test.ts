@@ -16,7 +16,7 @@ function run(node: string, start: number, last: number, bot = 'equity'): BotRun 
     { length: Math.floor((last - start) / 10) },
     (_, index) => start + 10 * (index + 1),
   );
-  return { bot, node, pid: start, start, ticks, acks: ticks, last };
+  return { bot, node, pid: start, start, ticks, acks: ticks.map((at) => ({ at, server: node })), last };
 }
 
 test('a bot that starts on one node before it ended on the other overlaps by just that time', () => {
@@ -84,7 +84,13 @@ test('a bot works on a node only when a write was acknowledged there since', () 
 
 test('of a record that a SIGKILL cut off in mid-line, the whole lines count', () => {
   const who = { bot: 'equity', node: 'a', pid: 7 };
-  const found = parseBotRun('start 100.000\ntick 110.500\nack 111.250\ntick 12', who);
-  assert.deepEqual(found, { ...who, start: 100, ticks: [110.5], acks: [111.25], last: 111.25 });
+  const found = parseBotRun('start 100.000\ntick 110.500\nack 111.250 b\ntick 12', who);
+  assert.deepEqual(found, {
+    ...who,
+    start: 100,
+    ticks: [110.5],
+    acks: [{ at: 111.25, server: 'b' }],
+    last: 111.25,
+  });
   assert.equal(parseBotRun('', who), undefined);
 });

@@ -26,7 +26,7 @@ function startBot(t: TestContext, servers: readonly RedisServer[]): Bot {
   const settings: BotSettings = {
     bot: 'equity',
     node: 'a',
-    endpoints: servers.map(({ host, port }) => ({ host, port })),
+    endpoints: servers.map(({ name, host, port }) => ({ name, host, port })),
     passwordFile: join(folder, 'password'),
     records: folder,
   };
@@ -46,7 +46,7 @@ function startBot(t: TestContext, servers: readonly RedisServer[]): Bot {
 }
 
 function acksOf({ records }: Bot): readonly number[] {
-  return readBotRuns(records)[0]?.acks ?? [];
+  return readBotRuns(records)[0]?.acks.map(({ at }) => at) ?? [];
 }
 
 test('what a bot did is on record though it was killed, from the start of its process on', async (t) => {
@@ -60,7 +60,7 @@ test('what a bot did is on record though it was killed, from the start of its pr
   const [run] = readBotRuns(bot.records);
   assert.ok(run !== undefined && run.pid === bot.child.pid);
   assert.ok(before < run.start && run.start < (run.ticks[0] ?? 0) && run.ticks.length > 5);
-  assert.equal(run.last, Math.max(run.ticks.at(-1) ?? 0, run.acks.at(-1) ?? 0));
+  assert.equal(run.last, Math.max(run.ticks.at(-1) ?? 0, run.acks.at(-1)?.at ?? 0));
 });
 
 test('a bot finds the primary among its endpoints, and finds the next one after a move', async (t) => {
