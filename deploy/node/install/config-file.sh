@@ -96,6 +96,19 @@ need_resets() {
   drop "$(configured user | grep "^[^ ]* [^ ]* [^ ]* user $guard_prefix")"
 }
 
+# Copies its input with the numbered lines commented out. Where a line may hold a password, its arguments are
+# overwritten with as many asterisks.
+comment_out() { # LINE_NUMBERS
+  awk -v lines=" $1 " '
+    !index(lines, " " NR " ") { print; next }
+    tolower($1) ~ /^.?(requirepass|masterauth|primaryauth|user).?$/ {
+      arguments = substr($0, index($0, $1) + length($1) + 1)
+      gsub(/./, "*", arguments)
+      $0 = substr($0, 1, length($0) - length(arguments)) arguments
+    }
+    { print "# Outdated when Understudy was removed: " $0 }'
+}
+
 # Comments out the numbered lines, and appends the new ones. It edits in place, which keeps mode, owner,
 # labels and links. The text only grows, so the file is never truncated. Returns non-zero if it may not or
 # cannot write.
@@ -103,7 +116,7 @@ amend() ( # FILE LINE_NUMBERS NEW_LINES
   [ -f "$root$1" ] && exec 7<"$root$1" && may_edit "$1" || exit 1
   # The file is written through the descriptor that may_edit has checked, so nobody can swap it in between.
   # The final dot keeps the shell from stripping trailing newlines.
-  text=$(awk -v lines=" $2 " 'index(lines, " " NR " ") { printf "# Outdated when Understudy was removed: " } 1; END { print "." }' <&7) &&
+  text=$(comment_out "$2" <&7 && echo .) &&
     printf '%s%s' "${text%.}" "$3" 1<>/proc/self/fd/7 && durable /proc/self/fd/7
 )
 

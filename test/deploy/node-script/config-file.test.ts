@@ -117,6 +117,16 @@ onShells('redis.conf after an uninstallation', (stage) => {
     assert.equal(await redis.call('SET', 'written', 'alone'), 'OK');
   });
 
+  it('keeps no replaced password in a comment', async (t) => {
+    const redis = await started(t, ['  MasterAuth "an older one"']);
+    const previous = redis.password;
+    await appendFile(redis.configFile, `\nuser default on ">${previous}" ~* &* +@all\n`);
+    await rotate(redis);
+    await uninstall(redis);
+    assert.doesNotMatch(await readFile(redis.configFile, 'utf8'), new RegExp(`${previous}|older`));
+    await redis.restart();
+  });
+
   it('takes role and AOF from the start record while Redis is down, also in an included file', async (t) => {
     const redis = await started(t);
     await redis.kill();
