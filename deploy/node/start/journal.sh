@@ -51,11 +51,22 @@ inspect_files() {
   replace "$run/starting" "$history$newline$storage$newline$files"
 }
 
+# Prints the first bytes of an RDB file. Valkey may compress it, behind an envelope of 7 bytes that begins with
+# VCS and names the codec. Without that codec's program, this prints nothing.
+rdb_head() { # FILE
+  local unpack=cat from=1
+  case $($limiter 1 od -An -tx1 -N7 "$1") in
+    ' 56 43 53 01 01 00 01') unpack='lz4 -dc' from=8 ;;
+    ' 56 43 53 01 02 00 01') unpack='zstd -dc' from=8 ;;
+  esac
+  $limiter 1 tail -c +$from "$1" | $limiter 1 $unpack | head -c 521
+} 2>/dev/null
+
 # Prints "ID OFFSET" from the header of an RDB file, or returns 1. After 9 bytes of magic, each field of the
 # header is the byte 250 and two strings. A string begins with its length, or with 192, 193 or 194 for an
 # integer of 1, 2 or 4 bytes. Any other encoding ends the search.
 rdb_position() { # FILE
-  [ -f "$1" ] && $limiter 1 od -An -v -tu1 -j9 -N512 "$1" | awk '
+  [ -f "$1" ] && rdb_head "$1" | od -An -v -tu1 -j9 2>/dev/null | awk '
     function string(   kind, size, text, n) {
       kind = byte[++at]
       size = kind < 64 ? kind : 2 ^ (kind - 192)

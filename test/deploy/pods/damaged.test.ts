@@ -96,6 +96,7 @@ const otherFailures: Readonly<Record<string, (pod: Pod, rdb: string) => unknown>
   'a bad setting': (pod) => pod.write('hooks/start.conf', 'databases many\n'),
   'a missing module': (pod) => pod.write('hooks/modules.conf', 'loadmodule /none.so\n'),
   'the format of a later Redis': (pod, rdb) => overwrite(pod, rdb, 0, 'REDIS0079'),
+  'the compression of a later Valkey': (pod, rdb) => overwrite(pod, rdb, 0, 'VCS\x01\x09\x00\x01'),
   'a file that it may not read': (pod, rdb) => chmodSync(pod.file(rdb), 0),
 };
 
