@@ -26,6 +26,9 @@ before(async () => {
 });
 after(() => lab.clean());
 
+const storedPassword = async () =>
+  (await on(controller, `cat /etc/understudy/${groupName}-redis-password`)).trim();
+
 const assertClosed = async (node: NodeName) =>
   assert.match(await on(node, 'redis-cli dbsize'), /NOAUTH/, node);
 
@@ -39,10 +42,7 @@ async function assertClosedAfterRestarts(): Promise<void> {
 test('a first password holds after restarts without the controller', async () => {
   await system.untilHealthy();
   await on(controller, 'understudy rotate-password');
-  writeFileSync(
-    lab.passwordFile,
-    (await on(controller, `cat /etc/understudy/${groupName}-redis-password`)).trim(),
-  );
+  writeFileSync(lab.passwordFile, await storedPassword());
   for (const node of nodeNames) await assertClosed(node);
   await system.untilHealthy();
   await on(controller, 'systemctl stop understudy');
@@ -61,9 +61,16 @@ test('the watchdog of an isolated primary fences it with that password', async (
   assert.equal(await system.untilHealthy(), otherThan(primary));
 });
 
-test('a teardown leaves the password in the config files', async () => {
+test('an interrupted teardown during a rotation leaves the new password in its file and in the config files', async () => {
   const primary = await system.untilHealthy();
+  await on(controller, 'understudy rotate-password --finish || :; understudy rotate-password');
+  await on(controller, 'systemctl stop understudy');
+  // The uninstaller fails on a config file that it cannot read.
+  await on(otherThan(primary), 'chmod 0 /etc/redis/redis.conf');
+  assert.match(await on(controller, 'understudy teardown --yes 2>&1 || :'), /Step \d+ failed/);
+  await on(otherThan(primary), 'chmod 640 /etc/redis/redis.conf');
   await on(controller, 'understudy teardown --yes');
+  writeFileSync(lab.passwordFile, await storedPassword());
   await assertClosedAfterRestarts();
   const isLinked = async () => /master_link_status:up/.test(await lab.redis(otherThan(primary), 'INFO'));
   await until('the standby replicates', isLinked, { everyMs: 250 });

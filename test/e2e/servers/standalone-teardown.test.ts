@@ -164,6 +164,8 @@ test('a teardown waits for the end of a password rotation, and ends it itself wi
   const refusal = await stage.command('teardown', '--yes');
   assert.match(refusal.err, /Nothing was changed.*rotation is unfinished.*rotate-password --finish/s);
   assert.equal(await stage.a.call('PING'), 'PONG');
+  const plan = await stage.command('teardown', '--dry-run');
+  assert.match(plan.out, /ordinary replication.*would be refused.*rotate-password --finish.*Dry run/s);
 
   await stage.killController();
   assert.match(Object.values(await stage.command('teardown')).join('\n'), /previous password is revoked/);

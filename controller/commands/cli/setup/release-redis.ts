@@ -18,6 +18,7 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type NodeSource, usingNodes } from '../../operations/connect-nodes.ts';
+import type { ChangeFlags } from './changes.ts';
 
 /** How long a running controller gets to release the servers of a deleted group (ms). */
 const controllerMs = 10_000;
@@ -77,20 +78,33 @@ export function checkReleasable(source: NodeSource, status: Status): Promise<Rel
   });
 }
 
+export interface RotationPlan {
+  readonly notes: readonly string[];
+  /** The teardown itself ends the rotation, so clients may still need the new password from its file. */
+  readonly revokesPassword: boolean;
+}
+
+export const noRotation: RotationPlan = { notes: [], revokesPassword: false };
+
 /**
- * Returns what a teardown's plan says about a password rotation, which would never end without a controller. Throws
- * UnderstudyError if the controller can still finish it, since only that checks which clients would be locked out.
+ * Returns what a teardown does about a password rotation, which would never end without a controller. If the controller
+ * can still finish it, that comes first, since only it checks which clients would be locked out. Except in a dry run,
+ * this then throws UnderstudyError.
  */
-export async function checkRotation(access: GroupAccess): Promise<string[]> {
-  if ((await access.record()).status.passwordRotation === undefined) return [];
-  if (access.group.spec.paused || !(await access.isControllerRunning()))
-    return [
-      'a password rotation is unfinished: the previous password is revoked, so every client needs the new one, whose file is kept',
-    ];
-  throw new UnderstudyError(
-    'EditFailed',
-    `Nothing was changed, because a password rotation is unfinished. Give every client the new password, and then run: ${operatorCommand(access, 'rotate-password', '--finish')}`,
-  );
+export async function checkRotation(
+  access: GroupAccess,
+  { dryRun }: Pick<ChangeFlags, 'dryRun'>,
+): Promise<RotationPlan> {
+  if ((await access.record()).status.passwordRotation === undefined) return noRotation;
+  const fact = 'a password rotation is unfinished';
+  if (access.group.spec.paused || !(await access.isControllerRunning())) {
+    const effect = 'the previous password is revoked, so every client needs the new one, whose file is kept';
+    return { notes: [`${fact}: ${effect}`], revokesPassword: true };
+  }
+  const step = `Give every client the new password, and then run: ${operatorCommand(access, 'rotate-password', '--finish')}`;
+  if (dryRun === true)
+    return { ...noRotation, notes: [`${fact}, so the teardown would be refused. ${step}`] };
+  throw new UnderstudyError('EditFailed', `Nothing was changed, because ${fact}. ${step}`);
 }
 
 interface ReleaseOptions {

@@ -136,7 +136,7 @@ async function interruptedAt(path: string, name: string | undefined): Promise<st
   return found === (name ?? found) ? hidden : undefined;
 }
 
-async function findLeaving(choice: GroupChoice): Promise<Leaving> {
+async function findLeaving(choice: GroupChoice & Pick<ChangeFlags, 'dryRun'>): Promise<Leaving> {
   const { stateDir, databaseFrom: database } = choice;
   const path = database === undefined ? choice.file : resolve(stateDir ?? '.');
   const hidden = await interruptedAt(path, choice.group);
@@ -152,7 +152,7 @@ async function findLeaving(choice: GroupChoice): Promise<Leaving> {
     const { group, location } = access;
     const file = database === undefined ? location : join(path, `${group.metadata.name}.database.yaml`);
     const hasController = (await access.isControllerRunning()) || (await isClaimed(file, stateDir));
-    const notes = await checkRotation(access);
+    const { notes } = await checkRotation(access, choice);
     if (hasController) await checkGoneFromGit(choice);
     const found = await checkReleasable(access, (await access.record()).status);
     return { ...found, file, group, stateDir, database, isStored: true, hasController, notes };

@@ -24,7 +24,13 @@ import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, checkRotation, releaseRedis } from './release-redis.ts';
+import {
+  checkReleasable,
+  checkRotation,
+  noRotation,
+  type RotationPlan,
+  releaseRedis,
+} from './release-redis.ts';
 import { nodeRemovals } from './removed-nodes.ts';
 import { restoreRedis } from './restore-redis.ts';
 import { checkRootAndSystemd, service, serviceRemoval, stopService, systemctl } from './service.ts';
@@ -96,7 +102,9 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     );
     const machines = await machinesOf(sshGroup, logins);
     const rotation =
-      unfinishedTeardown() === undefined ? await usingGroup(choiceOf(removal), checkRotation) : [];
+      unfinishedTeardown() === undefined
+        ? await usingGroup(choiceOf(removal), (access) => checkRotation(access, flags))
+        : noRotation;
     const changes = [
       ...removed.changes,
       ...(await leaveGit(removal, machines)),
@@ -104,7 +112,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       releaseGroup(removal, rotation),
       ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval({ ...removal, resets }, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
-      await fileRemoval(removal, names, rotation.length > 0),
+      await fileRemoval(removal, names, rotation.revokesPassword || removal.record.keepsPassword === true),
     ];
     const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return withAdvice(
@@ -154,7 +162,7 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
 }
 
 /** Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's file. */
-function releaseGroup(removal: Teardown, notes: readonly string[]): Change {
+function releaseGroup(removal: Teardown, { notes, revokesPassword }: RotationPlan): Change {
   const { file, group, stateDir, record, primary, others } = removal;
   const apply: Change['apply'] = async (report) => {
     await stopService();
@@ -170,7 +178,8 @@ function releaseGroup(removal: Teardown, notes: readonly string[]): Change {
             const { status } = await checkReleasable(access, (await access.record()).status);
             await releaseRedis(access, status, { hasController: false, warn: report });
           });
-        await writeRecord(group.metadata.name, { ...record, settings: originals, lastPrimary: primary });
+        const progress = { settings: originals, lastPrimary: primary, keepsPassword: revokesPassword };
+        await writeRecord(group.metadata.name, { ...record, ...progress });
         await rename(file, file + removingSuffix);
       }
       await deleteState(file, group.metadata.name, stateDir);
@@ -195,10 +204,9 @@ function releaseGroup(removal: Teardown, notes: readonly string[]): Change {
 async function fileRemoval(
   { file, group: { spec }, others }: Teardown,
   names: readonly string[],
-  isRotating: boolean,
+  keepsPassword: boolean,
 ): Promise<Change> {
-  // After an unfinished rotation, clients may still need the new password from its file.
-  const password = isRotating ? undefined : spec.redis.auth?.passwordFrom;
+  const password = keepsPassword ? undefined : spec.redis.auth?.passwordFrom;
   const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, password];
   const inUse = JSON.stringify(others);
   const secrets = (await Promise.all(sources.map((source) => secretFile(source))))
