@@ -1,4 +1,4 @@
-/** Proposes an AOF to a group whose spec says nothing about it. The controller then turns it on safely. */
+/** Proposes an AOF to a group whose spec says nothing about it, and lists it in the plan of a new group. */
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { setRedisSetting } from '../../../../crd/yaml/edit.ts';
 import { isCache, persistenceSettings } from '../../../../reconcilers/adopt/aof-default.ts';
@@ -27,14 +27,35 @@ const edit: Listed = {
   details: [risk, 'Redis writes it in the background. To do without, decline, and set the field to "no".'],
 };
 
+const firstAof: Listed = {
+  on: thisMachine,
+  summary: 'Turn on the AOF: the new group has spec.redis.config.appendonly "yes"',
+  details: [
+    risk,
+    'Redis writes it in the background. To do without, add --paused, and set the field to "no" before you resume.',
+  ],
+};
+
+interface Origin {
+  readonly followsGit: boolean;
+  /** This setup has drafted the spec. */
+  readonly isNew: boolean;
+}
+
 /** `settingsOf` reads `persistenceSettings` on a node, and is empty if its Redis does not answer. */
 export async function aofProposal(
   { nodes, redis }: FailoverGroupSpec,
-  followsGit: boolean,
+  { followsGit, isNew }: Origin,
   settingsOf: (index: number) => Promise<Settings>,
 ): Promise<AofProposal> {
-  if (redis.config.appendonly !== undefined) return onlyAdvice();
+  const isDrafted = isNew && redis.config.appendonly === 'yes';
+  if (redis.config.appendonly !== undefined && !isDrafted) return onlyAdvice();
   const shown = await Promise.all(nodes.map((_, index) => settingsOf(index)));
+  if (isDrafted)
+    return {
+      ...onlyAdvice(),
+      effects: shown.every(({ appendonly }) => appendonly === 'yes') ? [] : [firstAof],
+    };
   const known = shown.filter(({ appendonly }) => appendonly !== undefined);
   if (known.length === 0) return onlyAdvice(adviceTo("the group's spec"));
   if (isCache(known.map((settings) => ({ ...settings, ...redis.config })))) return onlyAdvice();

@@ -10,14 +10,21 @@ interface Case {
   readonly config?: Record<string, string>;
   readonly shown?: Record<string, string>;
   readonly followsGit?: boolean;
+  readonly isNew?: boolean;
   readonly isReadOnly?: boolean;
 }
 
-async function outcome({ config = {}, shown = snapshots, followsGit = false, isReadOnly = false }: Case) {
+async function outcome({
+  config = {},
+  shown = snapshots,
+  followsGit = false,
+  isNew = false,
+  isReadOnly = false,
+}: Case) {
   const spec = simSpec(['a', 'b'], 0);
   const proposal = await aofProposal(
     { ...spec, redis: { ...spec.redis, config } },
-    followsGit,
+    { followsGit, isNew },
     async () => shown,
   );
   let text = 'spec: {redis: {config: {}}}';
@@ -33,6 +40,13 @@ async function outcome({ config = {}, shown = snapshots, followsGit = false, isR
 
 test('setup lists and makes the edit for a group that has only snapshots', async () => {
   assert.deepEqual(await outcome({}), { listed: 1, isEdited: true, advice: undefined });
+});
+
+test("setup lists a new group's AOF, unless every Redis has one already", async () => {
+  const drafted = { config: { appendonly: 'yes' }, isNew: true };
+  assert.deepEqual(await outcome(drafted), { listed: 1, isEdited: false, advice: undefined });
+  assert.equal((await outcome({ ...drafted, shown: { ...snapshots, appendonly: 'yes' } })).listed, 0);
+  assert.equal((await outcome({ ...drafted, isNew: false })).listed, 0);
 });
 
 test('setup leaves an explicit no, and a cache, alone', async () => {
