@@ -161,7 +161,11 @@ export const switchoverWaits: readonly (string | undefined)[] = [
  * Obstacles to a switchover that last until an operator removes them, so a wait is of no use. Others can end by
  * themselves: a failed save is retried, keys expire, and clients disconnect.
  */
-const lastingObstacles: readonly Reason[] = [Reason.CandidatePriorityZero, Reason.CandidateUnitMissing];
+const lastingObstacles: readonly Reason[] = [
+  Reason.CandidatePriorityZero,
+  Reason.CandidateStartsAsReplica,
+  Reason.CandidateUnitMissing,
+];
 
 /** The message with which a drill or rollout fails if `finding`, from `whyNotSwitchOver`, is a lasting obstacle. */
 export function whyBlockedForGood(to: string, finding: Finding | undefined): string | undefined {

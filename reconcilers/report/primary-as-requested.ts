@@ -210,6 +210,7 @@ const reasonsForOperator: readonly Reason[] = [
   Reason.CandidateDiskFailing,
   Reason.CandidateTooSmall,
   Reason.CandidatePriorityZero,
+  Reason.CandidateStartsAsReplica,
   Reason.CandidateUnitMissing,
   Reason.CandidateUnreachable,
   Reason.NodeDrained,

@@ -126,7 +126,8 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
     })),
     ...git.retire,
   ];
-  const aof = await aofProposal(spec, git.isFollowed, surveyedPersistence(spec, options));
+  const origin = { followsGit: git.isFollowed, isNew: found.draft !== undefined };
+  const aof = await aofProposal(spec, origin, surveyedPersistence(spec, options));
   const effects = [
     ...git.effects,
     ...aof.effects,
