@@ -1,13 +1,16 @@
 /** Lists the guards: the checks that can block or delay a failover or a switchover. */
 
 import { type Check, firstFinding } from '../checklist.ts';
+import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, isInFuture } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { maxRetryMs } from '../transition/failed-attempt.ts';
@@ -18,10 +21,9 @@ import { catchingUp, isStreaming } from './catching-up.ts';
 import { cooldownWait } from './cooldown.ts';
 import { requestedPrimary } from './request.ts';
 import { isStale } from './stale-primary.ts';
-import { type Move, whyNotReady } from './standby-readiness.ts';
+import { type Move, whyNotReady, windowHoldsUntil } from './standby-readiness.ts';
 import {
   checksFailed,
-  failoverHeldUp,
   manualMode,
   retryingLater,
   unprovedStop,
@@ -40,6 +42,10 @@ export interface Failover {
 /** Whether a person requests exactly this failover. Then the policy does not delay it. */
 const isRequested = ({ group, from, to }: Failover): boolean =>
   from !== undefined && to !== undefined && requestedPrimary(group, from.name) === to.name;
+
+/** A request that the window holds may be hours old, so it is no decision to give up a replica's writes. */
+const isRequestedNow = (failover: Failover): boolean =>
+  isRequested(failover) && windowHoldsUntil(failover.group) === undefined;
 
 const modeAllows: Check<Failover> = (failover) => {
   const { group, to } = failover;
@@ -60,7 +66,7 @@ const cooldownAllows: Check<Failover> = (failover) => {
 
 const replicasAnswer: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
-  if (from === undefined || to?.primary !== undefined || isRequested(failover)) return undefined;
+  if (from === undefined || to?.primary !== undefined || isRequestedNow(failover)) return undefined;
   const { redisDownSince, lostSince = 0 } = from.memory;
   if (redisDownSince === undefined) return undefined;
   return awaitedReplica(group, { from, to, lostAt: Math.max(redisDownSince, lostSince) });
@@ -69,7 +75,7 @@ const replicasAnswer: Check<Failover> = (failover) => {
 /** For a primary that has restarted with less data. Only the resync guard keeps it from overwriting `to` meanwhile. */
 const rescuersAnswer: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
-  if (from?.primary === undefined || to?.replica === undefined || isRequested(failover)) return undefined;
+  if (from?.primary === undefined || to?.replica === undefined || isRequestedNow(failover)) return undefined;
   const lostAt = from.memory.run?.since;
   if (lostAt === undefined || !isGuarded(to)) return undefined;
   return awaitedReplica(group, { from, to, lostAt });
@@ -91,7 +97,10 @@ export function whyNotFailOver(
   // If the primary has restarted with less data than a replica still has, only a better replica is worth a wait.
   const guards = isStale(group, from) ? [rescuersAnswer] : [...policyGuards, ...temporaryGuards];
   const finding = firstFinding(guards, failover);
-  return finding && failoverHeldUp(group, finding, to);
+  if (finding === undefined) return undefined;
+  const needsForce = finding.reason === Reason.WaitingForReplica && windowHoldsUntil(group) !== undefined;
+  const command = understudy(group, 'switchover', to.name, ...(needsForce ? ['--force'] : []));
+  return worded(finding, say`To fail over now, run: ${command}`);
 }
 
 const backoffHasEnded: Check<Move> = ({ group, to }) => {

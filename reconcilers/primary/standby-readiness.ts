@@ -124,12 +124,15 @@ const nothingDiffers: Check<Move> = (move) => {
   return finding && worded({ ...finding, more: say`To go on regardless, ${howToForce(move)}` });
 };
 
+/** Until when (ms) `switchover.window` holds planned moves. undefined: it is open, or `--force` passes it. */
+export const windowHoldsUntil = (group: GroupFacts): number | undefined =>
+  isForced(group) ? undefined : windowOpensAt(group.spec.switchover.window, group);
+
 export const windowIsOpen: Check<Move> = (move) => {
   const { group, from, to, cause } = move;
   // An automatic failback has waited for its window already. A node that has left the spec may stop at any moment.
   const isExempt = cause === Reason.FailbackPolicy || isRemoved(from.spec) || isUnderWay(move);
-  const opensAt =
-    isExempt || isForced(group) ? undefined : windowOpensAt(group.spec.switchover.window, group);
+  const opensAt = isExempt ? undefined : windowHoldsUntil(group);
   if (opensAt === undefined) return undefined;
   const time = stampSecond(group.wall, opensAt);
   const fact =

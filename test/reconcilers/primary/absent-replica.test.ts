@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { forceAnnotation } from '../../../crd/annotations.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
@@ -112,4 +114,20 @@ test('a replica that only the controller has lost is waited for, however long ag
   crash(group);
   await runLoop(group, 2);
   assert.equal(group.condition('Ready')?.reason, 'WaitingForReplica');
+});
+
+test('a request that has waited for switchover.window skips the wait for a replica only with --force', async () => {
+  const group = await stalledGroup();
+  const hour = (ahead: number): string => isoTime(group.world.now + ahead * 3_600_000).slice(11, 16);
+  group.edit({
+    primary: 'b',
+    switchover: { ...group.spec.switchover, window: { from: hour(2), to: hour(3) } },
+  });
+  crash(group);
+  await runLoop(group, 6);
+  assert.equal(promoted(group), undefined);
+  assert.match(group.condition('Ready')?.message ?? '', /run: understudy switchover b --force$/);
+  group.annotations = { [forceAnnotation]: isoTime(group.world.now) };
+  await runLoop(group, 2);
+  assert.equal(promoted(group), 'b');
 });
