@@ -78,10 +78,6 @@ export const noCandidate = (analysis: Advice, refusals: readonly Finding[], star
   ...joined([analysis, 'No node can take over.', ...refusals, ...(start ? [start] : [])], '\n'),
 });
 
-/** `guard` is the finding of the guard that holds the failover up. */
-export const failoverHeldUp = (group: GroupFacts, guard: Finding, to: NodeFacts): Finding =>
-  worded(guard, say`To fail over now, run: ${understudy(group, 'switchover', to.name)}`);
-
 export const manualMode: Finding = {
   reason: Reason.FailoverIsManual,
   message: 'failover.mode is Manual, so a failover waits until a person asks for it.',
