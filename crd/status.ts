@@ -214,7 +214,7 @@ const nodeFields = z.strictObject({
   failedLoads: z
     .array(z.string().describe('Name of the unit'))
     .optional()
-    .describe('Warm programs that keep exiting on this node, and have not reached their gate since'),
+    .describe('Warm programs that have exited on this node before their gate, and are cold since'),
   outsideReplica: flag('It is a primary with a replica that is not in spec.nodes, or was when last seen'),
   redisOutsideUnit: flag('Its Redis is not run by spec.redis.unit, or was not when last seen'),
   addresses: addressesSchema.optional(),

@@ -16,7 +16,7 @@ import {
 import { addressOf, redisUnitOn, type UnitView } from './facts/observation.ts';
 import { podAbsenceNow } from './facts/pods.ts';
 import { cpuNow, hasUnitEnded, processEvidence, processNow } from './facts/process-evidence.ts';
-import { failedLoadsAfter } from './facts/programs/failed-loads.ts';
+import { newGateFaultsAfter } from './facts/programs/gate-faults.ts';
 import { type HeartbeatMemory, heartbeatAfter } from './facts/programs/heartbeat.ts';
 import { isHeld } from './facts/programs/held-units.ts';
 import { loadedCodeAfter } from './facts/programs/loaded-code.ts';
@@ -281,7 +281,7 @@ function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
   return {
     unitRuns,
     unitFailures: failuresAfter(group, node, unitRuns),
-    failedLoads: failedLoadsAfter(group, node, unitRuns),
+    newGateFaults: newGateFaultsAfter(group, node, unitRuns),
     untriedUnits: untriedAfter(node, unitRuns, group.now),
     rehearsal,
     loadedCode: loadedCodeAfter(group, node, rehearsal),

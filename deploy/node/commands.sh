@@ -64,7 +64,7 @@ main() {
         signal_processes KILL
       done
       ;;
-    begin-stop | warm | shut-out)
+    begin-stop | warm | shut-out | watch-gate)
       [ $# -ge 2 ] || bad "$verb needs an epoch and units"
       epoch=$1
       shift
@@ -76,6 +76,7 @@ main() {
         begin-stop) clear_ended "$@"; begin_stop "$@" ;;
         warm) warm_units "$@" ;;
         shut-out) shut_out "$@" ;;
+        watch-gate) watch_gates "$@" ;;
       esac
       ;;
     # What is done for the node as a whole: hostCommands in reconcilers/action.ts.

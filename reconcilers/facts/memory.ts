@@ -1,6 +1,7 @@
 /**
  * What the controller remembers between reconcile passes. Unlike status, it is lost on exit, which must always be safe.
  */
+import type { GateFault } from '../../crd/status/gate-status.ts';
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
@@ -317,8 +318,8 @@ export interface ProgramMemory {
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
   /** The programs that were lately unable to run there. */
   readonly unitFailures?: Readonly<Record<string, UnitFailure>> | undefined;
-  /** How often in a row each warm program has exited there before its gate. */
-  readonly failedLoads?: Readonly<Record<string, number>> | undefined;
+  /** Why each warm program has not reached its gate there, until status has that fault. */
+  readonly newGateFaults?: Readonly<Record<string, GateFault['cause']>> | undefined;
   /** The programs that were added to the spec, and have not stayed up there yet. */
   readonly untriedUnits?: readonly string[] | undefined;
   /** The results of the checks that test whether its host could run the group's programs. */

@@ -283,12 +283,14 @@ export interface UnitView {
   readonly stopSeconds?: number;
   /**
    * The gate of a warm program (units[].standby: Warm). Behind a shut gate the program does no work yet.
-   * closed: it is loading. waiting: it has asked to pass. open: it may work. ignored: it once failed to wait,
-   * so it is not started here until the node is primary. undefined: this host has no gate for it.
+   * closed: it is loading. waiting: it has asked to pass. open: it may work. ignored: an older node script
+   * has marked it as one that failed to wait. undefined: this host has no gate for it.
    */
   readonly gate?: 'closed' | 'waiting' | 'open' | 'ignored';
-  /** It has no `gate` because its container could not wait there. */
-  readonly isGateUnreachable?: boolean;
+  /** The gate is open, and the host will see the program read it. undefined: its node script is too old for that. */
+  readonly isGateWatched?: boolean;
+  /** Identifies the read that has ended such a watch. It is gone once the gate is shut or watched again. */
+  readonly gateReadId?: string;
   /** Processor time (s) that its main process has used so far; undefined where the host does not say. */
   readonly cpuSeconds?: number;
 }

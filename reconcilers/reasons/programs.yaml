@@ -103,11 +103,20 @@ reasons:
     repaired: { ground: command }
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
-    remedy: Run `understudy setup`. A container also [needs the gate passed in](../docker.md#programs-in-containers).
+    remedy: Run `understudy setup`.
     advice: safe
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
+  GateUnproven:
+    severity: info
+    meaning: "A `standby: Warm` program has not been seen to read its gate, so it is cold."
+    remedy: Restart it on the primary. It must [read its gate](../programs.md#warm-standby), which a container [needs passed in](../docker.md#programs-in-containers).
+    advice: judgement
+    repaired:
+      partly: watches the gate, and makes the program warm after its next start
+      left: the restart, which interrupts the program
+      ground: choice
   ProgramOutdated:
     meaning: A warm program waits with older code than its `sameFiles`.
     remedy: Deploy working code, then run `understudy rollout`.
@@ -117,8 +126,8 @@ reasons:
       left: a copy that may be the last one that works
       ground: choice
   IgnoresItsGate:
-    meaning: "A `standby: Warm` program did not wait at its gate and was stopped on the standby."
-    remedy: Make it [wait at the gate](../programs.md), then run `understudy setup`.
+    meaning: "A `standby: Warm` program exited before its gate on a standby, or did not wait there. It is cold again."
+    remedy: Make it [wait at the gate](../programs.md#warm-standby) on every node, then restart it on the primary.
     advice: judgement
     repaired:
       partly: stops it on the standby, and starts it cold in its turn

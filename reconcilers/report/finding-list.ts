@@ -48,6 +48,7 @@ import { withRoutineSteps } from './routine-findings.ts';
 import { scheduleWarnings, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 import { unreadyStandbys } from './standby-findings.ts';
+import { unprovenGates } from './warm-findings.ts';
 
 interface Check {
   /**
@@ -89,6 +90,7 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: ({ group, primary }) => blockedWrites(group, primary) },
   { find: ({ group, primary }) => redisFindings(group, primary) },
   { find: unreadyStandbys },
+  { find: ({ group, primary }) => primary && unprovenGates(group, primary) },
   { find: ({ group }) => loginFindings(group) },
   { find: ({ group }) => missingPasswords(group) },
   { find: ({ group }) => persistenceFindings(group) },

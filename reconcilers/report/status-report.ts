@@ -17,7 +17,7 @@ import { pastOf } from '../facts/last-seen.ts';
 import { memberOnRecord } from '../facts/members.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
-import { failedLoads } from '../facts/programs/failed-loads.ts';
+import { failedLoads } from '../facts/programs/gate-proofs.ts';
 import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
 import { keepsCrashing } from '../facts/programs/unit-failures.ts';
 import { repairsOnRecord } from '../facts/repairs.ts';
@@ -159,7 +159,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
           primary === undefined || name === primary.name ? undefined : syncVerdict(group, node, primary),
         lagBytes: lagOf(node, primary),
         failedChecks: failedChecks(group, node),
-        failedLoads: failedLoads(node),
+        failedLoads: failedLoads(group.status, name),
         ...integrityOnRecord(node.integrity, recorded?.integrity),
       },
     );

@@ -5,7 +5,6 @@ import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
 import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
 import { haveSameAppends } from '../../adapters/hosts/local/redis/append-only-proof.ts';
-import { warmUnitsIn } from '../../adapters/hosts/local/upgrade-records.ts';
 import type { SshAdapters } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import { acceptedSpelling, directClient } from '../../adapters/redis/direct-client.ts';
 import { Membership } from '../../adapters/redis/membership/membership.ts';
@@ -129,7 +128,6 @@ async function connectNode(
       : new LocalHost({
           directory: local.directory,
           units,
-          warmUnits: warmUnitsIn(spec, status),
           redisUnit: spec.redis.unit,
           redis: address,
         });

@@ -38,10 +38,6 @@ install_all() { # REDISUNIT DATADIR UNIT...
     die 'the text of understudy-node is missing on stdin, after the key'
   fi
   find_data
-  if ! sh "$root$script.given" record-helpers $gate_evidence; then
-    rm -f "$root$script.given"
-    die "cannot record the warm programs' containers. Check that systemd answers and that /var/lib has space, then run this again"
-  fi
   # What --undo takes away.
   [ -e "$root$conf" ] || { make_folder "${conf%/*}" && : >"$root$conf.begun"; }
   put_script
@@ -132,7 +128,7 @@ remove_group() {
   take_other_guards
   take_reset
   reload_units
-  rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers"
+  rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers" "$root/var/lib/understudy/$group/ignored-gates"
   [ ! -d "$root/var/lib/understudy/$group" ] || say "kept: /var/lib/understudy/$group (epoch, copies)"
 }
 

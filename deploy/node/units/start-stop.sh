@@ -95,45 +95,6 @@ start_as_found() { # UNIT...
   [ -z "$unfit" ] || refuse UnitNotStarted "$unfit"
 }
 
-# To load, and to wait: done when systemd has begun.
-warm_units() { # UNIT...
-  local unit said
-  local ungated='' gateless=''
-  for unit; do
-    is_warm "$unit" || refuse NotAllowed "$unit has no gate here. Run understudy setup or, without the service: understudy node install --node NAME"
-    ! ignores_gate "$unit" || refuse GateIgnored "$unit does not wait at its gate"
-  done
-  allow_restarts "$@"
-  clear_ended "$@"
-  for unit; do
-    if ! has_loaded_gate "$unit"; then
-      ungated=$unit
-      continue
-    elif ! check_container_gate "$unit"; then
-      gateless=$unit
-      continue
-    fi
-    if ! is_behind_gate "$unit"; then
-      stop_units "$unit"
-      shut_gate "$unit"
-    fi
-    permit "$unit" || unknown "cannot write to $run"
-    systemd reset-failed -- "$unit" 2>/dev/null
-    # The usual mode would cancel the stop of a unit that this one requires, such as Redis.
-    said=$(systemd start --no-block --job-mode=fail -- "$unit" 2>&1) || unknown "${said:-systemd does not answer}"
-  done
-  [ -z "$gateless" ] || refuse NotAllowed "$gateless was not started: its container cannot wait at the gate"
-  [ -z "$ungated" ] ||
-    refuse NotAllowed "$ungated was not started: systemd does not show UNDERSTUDY_GATE for it. Run understudy setup or, without the service: understudy node install --node NAME"
-}
-shut_out() { # UNIT...
-  local unit
-  for unit; do
-    { mkdir -p "$lib/ignored-gates" && true >"$lib/ignored-gates/$unit"; } || true >"$run/ignored-gate-$unit"
-  done 2>/dev/null
-  begin_stop "$@"
-}
-
 # Not those that wait behind their gates: they have done nothing yet, and go on waiting.
 stop_units() { # UNIT...
   local kept='' n groups unit word loads actives results jobs pids

@@ -63,7 +63,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
       ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),
-      ...(lines.includes(`gate ${index} unreachable`) ? { isGateUnreachable: true } : {}),
+      ...parseGateWatch(lines, index),
     };
   });
   const [redis, ...units] = views;
@@ -104,6 +104,16 @@ function isQueuedStop(line: string, unit: string, byKey: ReadonlyMap<string, str
 }
 
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
+
+/** Parses `gate-watch INDEX on|off [READ]`. An older script prints none. */
+function parseGateWatch(
+  lines: readonly string[],
+  index: number,
+): Pick<UnitView, 'isGateWatched' | 'gateReadId'> {
+  const line = lines.find((one) => one.startsWith(`gate-watch ${index} `)) ?? '';
+  const [, state, gateReadId] = / (on|off)(?: (\d{1,20}))?$/.exec(line) ?? [];
+  return state === undefined ? {} : { isGateWatched: state === 'on', ...(gateReadId && { gateReadId }) };
+}
 
 const withCpu = (unit: UnitView, centiseconds: number | undefined): UnitView =>
   centiseconds === undefined ? unit : { ...unit, cpuSeconds: centiseconds / 100 };

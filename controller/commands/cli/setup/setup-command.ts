@@ -18,7 +18,6 @@ import {
 } from './changes.ts';
 import { storePlan } from './database/store-plan.ts';
 import { droppedProgramChanges } from './dropped-programs.ts';
-import { withGateEvidence } from './gate-evidence.ts';
 import { type GitPlan, gitPlan } from './git/git-plan.ts';
 import { withoutGitFlags } from './git/requested-source.ts';
 import { secretsFolder } from './local-files.ts';
@@ -92,7 +91,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
     return content && Buffer.from(content, 'base64').toString();
   };
   const previous = await readRecord(metadata.name, fetchedText(recordFile(metadata.name)));
-  const nodes = await withGateEvidence(await inspectNodes(found.group, logins, previous));
+  const nodes = await inspectNodes(found.group, logins, previous);
   const containers = [...leftOut, ...(await containerAdvice(found.group, nodes))];
   const earlier = found.draft === undefined ? previous : undefined;
   const removals = await nodeRemovals(session, found, nodes, earlier);
