@@ -165,8 +165,10 @@ export type Effect =
     }
   /** Starts units on a standby. Their programs load, and then wait at their gates until they are allowed to work. */
   | { readonly kind: 'warmUp'; readonly node: string; readonly units: readonly string[] }
-  /** Stops warm units that ignore their gates. They are not started on the node again until it is primary. */
+  /** Stops warm units that ignore their gates. They count as working until they have stopped. */
   | { readonly kind: 'shutOut'; readonly node: string; readonly units: readonly string[] }
+  /** Has the host report the next time that each of these warm units reads its open gate. */
+  | { readonly kind: 'watchGate'; readonly node: string; readonly units: readonly string[] }
   /** Begins checks on a standby: units that test whether the group's programs could run there. */
   | { readonly kind: 'rehearse'; readonly node: string; readonly units: readonly string[] }
   /** Begins to stop units and does not wait until they have stopped: nothing else depends on that. */

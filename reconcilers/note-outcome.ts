@@ -10,7 +10,6 @@ import {
   withNodeMemory,
   withRole,
 } from './facts/memory.ts';
-import { failedLoadsAfterStart } from './facts/programs/failed-loads.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/programs/unit-run.ts';
 import { asFailedCopy, holdMs, type Preserving } from './facts/replication/preserving.ts';
@@ -78,7 +77,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     return isDone ? noteRole(noteRole(memory, action.to), action.from, action.to) : memory;
   const { node } = action;
   const known = nodeMemory(memory, node);
-  const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity' | 'failedLoads'>): Memory =>
+  const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity'>): Memory =>
     withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
   const permanentRefusal = refused !== undefined && isPermanent(refused.reason) ? refused.message : undefined;
@@ -138,12 +137,12 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     case 'startRedis':
       return note({ redisStarts: nextStart(known.redisStarts, now, 300_000) });
     case 'warmUp':
-      return isDone && haveExitedCleanly(known, action)
-        ? memory
-        : note({
-            warmUps: nextStart(known.warmUps, now, 300_000),
-            ...(isDone && failedLoadsAfterStart(known, action.units, now)),
-          });
+      return note({
+        ...(!(isDone && haveExitedCleanly(known, action)) && {
+          warmUps: nextStart(known.warmUps, now, 300_000),
+        }),
+        ...(isDone && { unitRuns: runsAfterWarmUp(known, action, now) }),
+      });
     case 'rehearse':
       return note({ rehearsedAt: now });
     case 'switchOn':
@@ -170,6 +169,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     case 'setGuard':
     case 'shutOut':
     case 'stopReplaced':
+    case 'watchGate':
       return memory;
   }
 }
@@ -234,6 +234,16 @@ function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Pr
 /** True if all the units had exited cleanly. Starting them is then no retry, and adds nothing to the backoff. */
 const haveExitedCleanly = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
   units.every((unit) => isResting(known, unit));
+
+/** The programs count as loading at once, so that an exit before the next probe is one before the gate. */
+function runsAfterWarmUp(
+  { unitRuns }: NodeMemory,
+  { units }: EffectOf<'warmUp'>,
+  now: number,
+): NodeMemory['unitRuns'] {
+  const loading = { ...runAfterStart(undefined, now), isGated: true };
+  return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, loading])) };
+}
 
 function runsAfterStart(
   memory: Memory,

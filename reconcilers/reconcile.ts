@@ -5,6 +5,7 @@ import { derive, withMemory, withStatus } from './facts/derive.ts';
 import type { GroupFacts } from './facts/group-facts.ts';
 import type { Memory } from './facts/memory.ts';
 import { withAbsentPods } from './facts/pods.ts';
+import { withGateProofs } from './facts/programs/gate-proofs.ts';
 import { epochOf, type Situation } from './facts/situation.ts';
 import { fencesAfter } from './fencing/fence-commands.ts';
 import { withFields } from './fields.ts';
@@ -63,6 +64,7 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withRequestedRestore,
   withEarlierSettings,
   withNewPassword,
+  withGateProofs,
   withDrill,
   withRollout,
 ];

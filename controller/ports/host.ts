@@ -94,8 +94,10 @@ export interface HostPort {
   beginStop(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Starts units with closed gates, without waiting for them to load. A unit past its gate is stopped first. */
   warmUp(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** Stops units that ignore their gates. They are not warmed up again there before `node install` is run. */
+  /** Stops units that ignore their gates. They count as working until they have stopped. */
   shutOut(units: readonly string[], epoch: number): Promise<Outcome>;
+  /** Watches these warm units' gates for a read, which opens them. It leaves a gate shut while its unit runs. */
+  watchGate(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Kills units with SIGKILL, as a crash would. done also if they are not running. */
   kill(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Starts these oneshot `check` units. `rehearsal` reports their results. */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { flag, listOf, recordOf, utcTime } from '../field-formats.ts';
 import { restoreBookkeeping } from '../requests/restore-request.ts';
 import { failoverBookkeeping } from './failover-status.ts';
+import { gateBookkeeping } from './gate-status.ts';
 
 export const faultReasons = [
   'CandidateTooSmall',
@@ -185,6 +186,7 @@ export const internalSchema = z
     reminders: remindersSchema.optional(),
     snapshotQuestion: snapshotQuestionSchema.optional(),
     ...failoverBookkeeping,
+    ...gateBookkeeping,
     ...restoreBookkeeping,
   })
   .describe("The controller's own bookkeeping. It is no interface, and any release may change it");

@@ -69,6 +69,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   expectAddress: { onNode: roleSteps, is: [] },
   moveAddress: { onNode: roleSteps, is: [] },
   warmUp: { onNode: roleSteps, is: [] },
+  watchGate: { onNode: [], is: [] },
   rehearse: { onNode: roleSteps, is: [] },
   // A program that must not run is stopped whatever the state of its Redis.
   stopUnits: { onNode: [], is: ['urgent', 'disruptive'] },

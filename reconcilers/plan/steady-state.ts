@@ -17,7 +17,7 @@ import { outdatedRestarts } from './programs/outdated-programs.ts';
 import { rehearsals } from './programs/rehearsals.ts';
 import { startUnitsOn, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
-import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
+import { gateWatches, warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { redisStarts, standbyAssignments } from './redis-starts.ts';
 import { killsAfterFailedStop, replacedPrimaryStops } from './replaced-primary.ts';
 import { backupRetries, saveRetries } from './retries.ts';
@@ -58,6 +58,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
   // - Pauses end, and a closed primary gets its `settings`, before the programs start, so that these can write.
   // - Otherwise `settings` come last, because a failed `applyConfig` on the primary would skip a later `startUnits`.
   // - `stops` precede `start`, so that no program runs twice. `persist` follows it, to leave the CPU to the programs.
+  // - `gateWatches` precede `start`, so that a program's first start proves its gate.
   // - `standbyAssignments` precede `restarts`, so that an old primary starts as a standby.
   // - `guardActions` precede `replicas`, so that the admissions are in place when a node is repointed.
   const refusesWrites = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
@@ -67,6 +68,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
     ...resumed.actions,
     ...unfinished.release,
     ...stops,
+    ...gateWatches(group),
     ...start.actions,
     ...endUnits(primary, unitsToStop(group, primary), group.now),
     ...standbyAssignments(group.nodes, primary.name),

@@ -2,21 +2,22 @@
  * Checks programs with `standby: Warm`. They start on a standby, load, and block at a gate until the node is primary.
  */
 
+import type { GateFault } from '../../crd/status/gate-status.ts';
 import { firstAmong } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
-import { lastingError, unitsOfFailed } from '../facts/causes/failed-commands.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isUnitDown, type UnitView, unitsOn } from '../facts/observation.ts';
+import { runOn, say } from '../facts/advice.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
-import { containerCause, containerGuide } from '../facts/programs/container-faults.ts';
-import { failedLoads } from '../facts/programs/failed-loads.ts';
+import { gateFaultFor, gateFaultOn, mayWarmUp } from '../facts/programs/gate-proofs.ts';
+import { isHeld } from '../facts/programs/held-units.ts';
+import { warmUpError } from '../facts/programs/loading.ts';
 import { outdatedPrograms, type WhyKept } from '../facts/programs/outdated-code.ts';
-import { programsOf, warmUnitsOf } from '../facts/programs/rolling-out.ts';
+import { isLoaded, programsOf, warmUnitsOf } from '../facts/programs/rolling-out.ts';
 import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
 import { worded } from '../facts/wording.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 
-const gateLine = `open(os.environ.get("UNDERSTUDY_GATE", os.devnull)).read()`;
+const gateGuide = 'See "Warm standby" in docs/programs.md.';
 
 function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
   return warmUnitsOf(spec).flatMap(({ name }) =>
@@ -24,37 +25,77 @@ function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
   );
 }
 
-function gateFault(group: GroupFacts, { name, spec }: NodeFacts, unit: UnitView): Finding | undefined {
-  if (unit.isGateUnreachable === true) {
-    const cause = containerCause(spec ?? { name }, { unit: unit.name, kind: 'gateless' });
-    return worded({
-      reason: Reason.GateMissing,
-      fact: `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only once that is primary.`,
-      why: `${cause} See ${containerGuide}.`,
-    });
-  }
-  const install = say`run: ${installNode(group, name)}`;
-  if (unit.gate === undefined) {
-    const fact = `${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only once that is primary.`;
-    const step = say`To set that up, ${install}`;
-    return worded({ reason: Reason.GateMissing, fact, step });
-  }
-  if (unit.gate !== 'ignored') return undefined;
-  const fact = `${unit.name} did not wait at its gate on ${name}, so it was stopped there.`;
-  const more = say`Its program must do this before its work (in Python): ${gateLine}\nOnce it does, ${install}`;
-  return worded({ reason: Reason.IgnoresItsGate, fact, more });
+function missingGate(group: GroupFacts, { name }: NodeFacts, unit: UnitView): Finding | undefined {
+  if (unit.gate !== undefined) return undefined;
+  const fact = `${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only once that is primary.`;
+  const step = say`To set that up, run: ${installNode(group, name)}`;
+  return worded({ reason: Reason.GateMissing, fact, step });
 }
 
-function failingStart({ now }: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
-  const error = lastingError(node, 'warmUp', now);
-  const wasTried = unitsOfFailed(node, 'warmUp', [unit.name]).length > 0;
-  if (error === undefined || !wasTried || !isUnitDown(unit)) return undefined;
+/** How to make the program read its gate where that counts. It continues a sentence, and ends with a command. */
+function howToProve(group: GroupFacts, unit: string, fault: GateFault | undefined): Advice {
+  const name = fault?.isRepeated === true ? fault.node : group.status.currentPrimary;
+  const node = group.nodes.find((one) => one.name === name);
+  if (node === undefined) return { message: 'start it on the primary.' };
+  const view = unitsOn(node.host).find((one) => one.name === unit);
+  if (view !== undefined && view.isGateWatched === undefined)
+    return say`first update ${node.name}, which cannot see that yet: ${installNode(group, node.name)}`;
+  if (node.name !== group.status.currentPrimary)
+    return say`let it start there once, as the primary's: ${understudy(group, 'switchover', node.name)}`;
+  if (node.spec?.local !== undefined)
+    return say`restart it on ${node.name}, with a short hold: ${understudy(group, 'hold', unit, '--for', '5s')}`;
+  return say`restart it on ${node.name}: ${runOn(node.name, 'systemctl', 'restart', unit)}`;
+}
+
+const whatHappened: Readonly<Record<GateFault['cause'], string>> = {
+  Crashed: 'failed to load',
+  Exited: 'exited before it reached its gate',
+  Ignored: 'did not wait at its gate',
+};
+
+function gateFault(group: GroupFacts, node: NodeFacts, { name }: UnitView): Finding | undefined {
+  const fault = gateFaultOn(group.status, node.name, name);
+  if (fault === undefined || node.name === group.status.currentPrimary) return undefined;
+  const isCrash = fault.cause === 'Crashed';
+  const again = say`To make it warm again once that is fixed, ${howToProve(group, name, fault)}`;
+  return worded({
+    reason: isCrash ? Reason.UnitsNotRunning : Reason.IgnoresItsGate,
+    fact: `${name} ${whatHappened[fault.cause]} on ${node.name}, so it is cold there.`,
+    ...(isCrash
+      ? { step: unitLog(node, name), more: again }
+      : {
+          why: `It may have worked on that standby, and must read its gate first. ${gateGuide}`,
+          step: again,
+        }),
+  });
+}
+
+/** A program that is cold without a fault on this node. */
+function unprovenGate(group: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
+  const { status } = group;
+  const { name, gate } = unit;
+  if (gate === undefined || isLoaded(unit) || mayWarmUp(status, node.name, name)) return undefined;
+  const fault = gateFaultFor(status, node.name, name);
+  if (fault?.node === node.name && node.name !== status.currentPrimary) return undefined;
+  const since = fault === undefined ? 'yet' : `since it ${whatHappened[fault.cause]} on ${fault.node}`;
+  return worded({
+    reason: Reason.GateUnproven,
+    subject: name,
+    fact: `${name} is cold, because it has not been seen to read its gate ${since}.`,
+    why: `It becomes warm when it starts on the primary and reads its gate there. ${gateGuide}`,
+    step: say`Unless it is still loading, ${howToProve(group, name, fault)}`,
+  });
+}
+
+function failingStart(group: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
+  const error = warmUpError(group, node, unit);
+  if (error === undefined) return undefined;
   const message = `${unit.name} should wait on ${node.name}, but its start keeps failing: ${error}`;
   return { reason: Reason.UnitsNotRunning, message };
 }
 
 function crashLoop(node: NodeFacts, unit: UnitView): Finding | undefined {
-  if (!isCrashLooping(node, unit.name) && !failedLoads(node).includes(unit.name)) return undefined;
+  if (!isCrashLooping(node, unit.name)) return undefined;
   const fact = `${unit.name} should wait on ${node.name}, but keeps ending there soon after each start.`;
   const step = unitLog(node, unit.name);
   return worded({ reason: Reason.UnitsNotRunning, fact, step });
@@ -88,13 +129,36 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   };
 }
 
-export const whyNoGate = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
-  firstAmong(warmUnits(group, node), (unit) => gateFault(group, node, unit));
+/** Why a rollout could not load the programs on this node. One that is about to begin retries a crash. */
+export function whyNoGate(group: GroupFacts, node: NodeFacts): Finding | undefined {
+  const isRetried = ({ name }: UnitView): boolean =>
+    group.status.rollouts?.open === undefined &&
+    gateFaultFor(group.status, node.name, name)?.cause === 'Crashed';
+  return firstAmong(
+    warmUnits(group, node),
+    (unit) =>
+      missingGate(group, node, unit) ??
+      (isRetried(unit) ? undefined : (gateFault(group, node, unit) ?? unprovenGate(group, node, unit))),
+  );
+}
+
+/** Reports each warm program that is cold for lack of a proof. That delays a failover, but does not prevent it. */
+export function unprovenGates(group: GroupFacts, primary: NodeFacts): Finding[] {
+  const standbys = othersThan(group.nodes, primary).filter(({ isDrained }) => !isDrained);
+  return warmUnitsOf(group.spec).flatMap(({ name }) => {
+    const findingOn = (node: NodeFacts): Finding | undefined =>
+      firstAmong(warmUnits(group, node), (unit) =>
+        unit.name === name ? unprovenGate(group, node, unit) : undefined,
+      );
+    return isHeld(group, name) ? [] : (firstAmong(standbys, findingOn) ?? []);
+  });
+}
 
 export const whyNotWarm = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
   firstAmong(
     warmUnits(group, node),
     (unit) =>
+      missingGate(group, node, unit) ??
       gateFault(group, node, unit) ??
       failingStart(group, node, unit) ??
       crashLoop(node, unit) ??

@@ -124,6 +124,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'stopReplaced':
     case 'switchOn':
     case 'warmUp':
+    case 'watchGate':
       return progress;
   }
 }

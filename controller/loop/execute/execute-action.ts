@@ -56,6 +56,8 @@ export async function executeAction(
       return node.host?.warmUp(action.units, epoch) ?? noHost(node);
     case 'shutOut':
       return node.host?.shutOut(action.units, epoch) ?? noHost(node);
+    case 'watchGate':
+      return node.host?.watchGate(action.units, epoch) ?? noHost(node);
     case 'kill':
       return node.host?.kill(action.units, epoch) ?? noHost(node);
     case 'rehearse':

@@ -23,7 +23,10 @@ stop_waiting() { # UNIT [KEPT]
   set -- "$root/run/understudy-gates"/*/"$1"
   set -f
   for gate_there; do
-    { [ -p "$gate_there" ] && [ "$gate_there" != "$kept" ]; } || continue
+    [ "$gate_there" != "$kept" ] || continue
+    # Nothing would replace the watcher of that gate any more.
+    [ ! -L "$gate_there" ] || { echo 0 >"$gate_there.open" && mv -f "$gate_there.open" "$gate_there"; }
+    is_shut "$gate_there" || continue
     of=${gate_there%/*} state=$(property ActiveState "$unit_there")
     rm -f "$root/run/understudy/${of##*/}/permits/$unit_there"
     # Where it waits it may not hear SIGTERM.
@@ -68,15 +71,14 @@ END
 }
 is_warm() { case $extras in *"warm $1
 "*) ;; *) return 1 ;; esac; }
-# What runs now is past its gate: it finds that open when systemd restarts it. That a program once did not wait is forgotten.
+# What runs now is past its gate: it finds that open when systemd restarts it.
 put_gate() { # UNIT
-  local gate="$gates/$1" ignored="$root/var/lib/understudy/$group/ignored-gates/$1"
-  if is_warm "$1" && [ ! -e "$ignored" ] && [ ! -e "$run/ignored-gate-$1" ] && has_loaded_gate "$1"; then
+  local gate="$gates/$1"
+  if is_warm "$1" && has_loaded_gate "$1"; then
     stop_waiting "$1" "$gate"
   else
     stop_waiting "$1"
   fi
-  rm -f "$ignored" "$run/ignored-gate-$1"
   ! is_warm "$1" || [ -e "$gate" ] || ! systemd is-active --quiet -- "$1" || {
     mkdir -p "${gate%/*}"
     echo 0 >"$gate"

@@ -12,7 +12,7 @@ has_working_unit() {
   local unit units
   units=$(in_conf unit)
   for unit in $units $(jobs_of $units); do
-    [ ! -p "$gates/$unit" ] || continue
+    ! is_shut "$gates/$unit" || continue
     case $(property ActiveState "$unit") in inactive | failed) ;; *) return 0 ;; esac
   done
   return 1

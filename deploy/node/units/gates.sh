@@ -5,9 +5,12 @@
 # behind a shut gate has done nothing yet. node install names these units, and gives them the variable.
 has_warm_units() { case $newline$conf in *"${newline}warm "*) ;; *) return 1 ;; esac; }
 is_warm() { is_named warm "$1"; }
-# The mark is in $run if the disk was full.
-ignores_gate() { [ -e "$lib/ignored-gates/$1" ] || [ -e "$run/ignored-gate-$1" ]; }
-is_behind_gate() { [ -p "$gates/$1" ] && ! ignores_gate "$1" && [ ! -e "$run/lost-gates/$1" ] && is_warm "$1"; }
+is_behind_gate() { is_shut "$gates/$1" && [ ! -e "$run/lost-gates/$1" ] && is_warm "$1"; }
+# Whatever runs behind this gate counts as working, until the gate is shut anew.
+mark_lost_gate() { mkdir -p "$run/lost-gates" && true >"$run/lost-gates/$1"; } 2>/dev/null # UNIT
+keep_gate_watcher() { keep_watcher "$gates/$1" program_of "$1"; } # UNIT
+# The name may be an alias.
+program_of() { unit_processes "$1" || unit_processes "$(systemd show --property=Id --value -- "$1")"; } # UNIT: $pids
 # During an installation the drop-in can name a gate that the conf does not.
 may_read_gate() { is_warm "$1" || [ -e "$root/etc/systemd/system/$1.d/understudy.conf" ]; }
 make_gates() { [ -d "$gates/.was" ] || (umask 022 && mkdir -p "$gates/.new" "$gates/.was"); }
@@ -24,8 +27,9 @@ open_gates() { # UNIT...
   local opened shut unlinked unit new gate pause
   opened='' shut='' unlinked=''
   for unit; do
+    keep_gate_watcher "$unit"
     # A gate that was left shut would hold a program for good, though the unit is no longer named warm.
-    if [ -p "$gates/$unit" ]; then shut="$shut $gates/$unit"; elif [ -e "$gates/$unit" ] || ! may_read_gate "$unit"; then continue; fi
+    if is_shut "$gates/$unit"; then shut="$shut $gates/$unit"; elif [ -e "$gates/$unit" ] || ! may_read_gate "$unit"; then continue; fi
     opened="$opened $gates/.new/$unit"
   done
   [ -n "$opened" ] || return 0
@@ -54,15 +58,16 @@ wake() { echo open 1<>"$1"; } # FIFO
 drop_lost_gate() { # UNIT
   local pids
   is_behind_gate "$1" || return 0
-  { mkdir -p "$run/lost-gates" && true >"$run/lost-gates/$1"; } 2>/dev/null
+  mark_lost_gate "$1"
   begin_stop "$1"
   # Without that mark, a stop would pass over what is still running.
   ! is_behind_gate "$1" || ! unit_processes "$1" || unknown "cannot write to $run"
 }
-# Where each warm unit stands: "gate INDEX STATE" in $gate_lines. $mains has their main processes, and
-# $environments their $gate_properties, each ended by an empty line.
+# Where each warm unit stands: "gate INDEX STATE" and "gate-watch INDEX on|off [READ]" in $gate_lines. READ is the time
+# of the read that ended the watch. $mains has their main processes, and $environments their
+# $gate_properties, each ended by an empty line.
 look_at_gates() { # REDISUNIT UNIT...
-  local n rest state unit word
+  local n rest state unit word watching read_at
   gate_lines='' n=0
   has_warm_units || return 0
   rest=$environments
@@ -73,21 +78,23 @@ look_at_gates() { # REDISUNIT UNIT...
     is_warm "$unit" || continue
     state=open
     # Whoever opened it may have been killed before all were awake.
-    [ -p "$gates/$unit" ] || [ ! -p "$gates/.was/$unit" ] || wake "$gates/.was/$unit"
+    is_shut "$gates/$unit" || [ ! -p "$gates/.was/$unit" ] || wake "$gates/.was/$unit"
     if ! passes_gate "$unit" "${rest%%"$newline$newline"*}"; then
       drop_lost_gate "$unit"
       continue
-    elif is_gateless "$unit"; then
-      drop_lost_gate "$unit"
-      state=unreachable
-    elif ignores_gate "$unit"; then
-      state=ignored
     elif is_behind_gate "$unit"; then
       state=closed
       nth $((n + 1)) $mains
-      if asks_to_pass "$word"; then state=waiting; else check_copy "$unit" "${word:-0}"; fi
+      ! asks_to_pass "$word" || state=waiting
     fi
-    gate_lines="${gate_lines}gate $n $state$newline"
+    watching=off read_at=''
+    if is_watched "$gates/$unit"; then
+      watching=on
+      keep_gate_watcher "$unit"
+    elif [ -L "$gates/$unit" ]; then
+      read -r read_at 2>/dev/null <"$gates/.watched/$unit.read" || :
+    fi
+    gate_lines="${gate_lines}gate $n $state${newline}gate-watch $n $watching${read_at:+ $read_at}$newline"
   done
 }
 # Whether a process of the unit waits for the other end of a FIFO. The main process tells where the others are.

@@ -7,7 +7,10 @@ keep_alive() {
     interval=''
     read_conf
     while read -r kind unit; do
-      [ "$kind" != warm ] || ! is_behind_gate "$unit" || keep_unit_alive "$unit" </dev/null
+      [ "$kind" = warm ] || continue
+      # Without a controller, no probe replaces a watcher that has died.
+      keep_gate_watcher "$unit"
+      ! is_behind_gate "$unit" || keep_unit_alive "$unit" </dev/null
     done <<END_OF_CONF
 $conf
 END_OF_CONF

@@ -11,28 +11,33 @@ import {
   unitsOn,
   withoutLeftovers,
 } from '../../facts/observation.ts';
+import { ignoresItsGate } from '../../facts/programs/gate-faults.ts';
+import { gateFaultOn, mayWarmUp } from '../../facts/programs/gate-proofs.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
-import { defaultStartupSeconds } from '../../facts/programs/loading.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
-import { processSince } from '../../facts/programs/unit-exit.ts';
-import { observedMs } from '../../facts/time/observed-time.ts';
+import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { unitAction } from './unit-stop.ts';
 
-/** Tolerance (ms) for a program that is not seen at its gate, because a debugger may hold it for a moment. */
-const gateGraceMs = 5_000;
-
-type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
+/** After a crash, the copy that its supervisor starts has this long (ms) to be seen at its gate, which is a proof. */
+const restartGraceMs = 1_000;
 
 /** Starts warm programs (`warmUp`). Stops those that run past their gate (`shutOut`) or are unwanted (`beginStop`). */
-export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
+export function warmStandbys(group: GroupFacts, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
-    const pastGate = units.filter((unit) => ignoresItsGate(group, node, unit));
+    const pastGate = units.filter((unit) =>
+      ignoresItsGate(group, specOf(group, unit.name) ?? {}, unit, node.memory.unitRuns?.[unit.name]),
+    );
     const keepsNone = node.isDrained || rolloutAt(group.status, 'Stop', node.name) !== undefined;
-    const unwanted = units.filter((unit) => isWaiting(unit) && (keepsNone || !isWarm(group, unit.name)));
+    const unwanted = units.filter(
+      (unit) =>
+        isWaiting(unit) &&
+        (keepsNone || !isWarm(group, unit.name) || (!pastGate.includes(unit) && mayWork(group, node, unit))),
+    );
     const isDue = backoffLeftMs(node.memory.warmUps, group.now) === 0 && !isStoppingRedis(node);
-    const cold =
-      isDue && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWarmUp(unit)) : [];
+    const isProven = ({ name }: UnitView): boolean =>
+      isWarm(group, name) && mayWarmUp(group.status, node.name, name);
+    const cold = isDue && !keepsNone ? units.filter((unit) => isProven(unit) && canWarmUp(unit)) : [];
     return [
       ...unitAction('shutOut', node, pastGate),
       ...unitAction('beginStop', node, unwanted),
@@ -41,11 +46,25 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   });
 }
 
+/** Watches the gates of the warm programs that lack a proof, on the standbys too: any of them may start one next. */
+export function gateWatches({ nodes, spec, status }: GroupFacts): Effect[] {
+  return nodes.flatMap((node) => {
+    const unwatched = unitsOn(node.host).filter(
+      (unit) =>
+        unit.isGateWatched === false &&
+        specOf({ spec }, unit.name)?.standby === 'Warm' &&
+        !mayWarmUp(status, node.name, unit.name) &&
+        (isUnitDown(unit) || (unit.gate === 'open' && node.name === status.currentPrimary)),
+    );
+    return node.isLeaving ? [] : unitAction('watchGate', node, unwatched);
+  });
+}
+
 /**
  * Prepends a stop of the waiting programs if `rotation` revokes the old password, which they read when they started.
  */
 export function withWaitingRestarted(
-  group: Group,
+  group: GroupFacts,
   primary: NodeFacts,
   rotation: readonly Effect[],
 ): readonly Effect[] {
@@ -66,7 +85,7 @@ const isStoppingRedis = ({ host, isLeaving, data }: NodeFacts): boolean =>
 const isWaiting = (unit: UnitView): boolean =>
   isBehindGate(unit) && (unit.state !== 'stopping' || unit.endedAs !== undefined);
 
-const isWarm = (group: Group, name: string): boolean =>
+const isWarm = (group: GroupFacts, name: string): boolean =>
   specOf(group, name)?.standby === 'Warm' && !isHeld(group, name);
 
 const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | undefined =>
@@ -79,13 +98,9 @@ const canWarmUp = (unit: UnitView): boolean =>
   unit.runsOnce !== true &&
   isUnitDown(withoutLeftovers(unit));
 
-/** Whether the program has had time to load but does not wait at its gate, so it may be working on a standby. */
-function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {
-  if (gate !== 'closed' || state !== 'running') return false;
-  const { startupSeconds = defaultStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
-  const run = memory.unitRuns?.[name];
-  // A process that was seen at its gate gets `gateGraceMs` from when it left. Any other gets `startupSeconds`.
-  if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
-  const since = run === undefined ? group.now : processSince(run);
-  return observedMs(group, since) > startupSeconds * 1000;
+/** Whether a copy that is behind its gate lacks the proof that it will wait there. */
+function mayWork(group: GroupFacts, node: NodeFacts, { name, gate }: UnitView): boolean {
+  if (gate === 'waiting' || mayWarmUp(group.status, node.name, name)) return false;
+  const fault = gateFaultOn(group.status, node.name, name);
+  return fault?.cause !== 'Crashed' || group.now - pastInstantOf(group, fault.time) >= restartGraceMs;
 }

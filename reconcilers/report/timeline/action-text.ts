@@ -36,6 +36,8 @@ export function actionText(action: Action): string {
       return `Start ${action.units.join(', ')} on ${action.node}, to load and wait at the gate.`;
     case 'shutOut':
       return `Stop ${action.units.join(', ')} on ${action.node}: it does not wait at its gate.`;
+    case 'watchGate':
+      return `Watch for ${action.units.join(', ')} on ${action.node} to read the gate.`;
     case 'rehearse':
       return `Run ${action.units.join(', ')} on ${action.node}.`;
     case 'beginStop':

@@ -450,5 +450,8 @@ export class ModelHostPort extends HostDouble {
   override close(): void {}
 }
 
-const gateOf = (unit: ModelUnit | undefined): Pick<UnitView, 'gate'> =>
-  unit?.gate === undefined ? {} : { gate: unit.gate === 'closed' ? 'waiting' : 'open' };
+/** The model's programs all read their gates. */
+function gateOf(unit: ModelUnit | undefined): Pick<UnitView, 'gate' | 'gateReadId'> {
+  if (unit?.gate === undefined) return {};
+  return unit.gate === 'closed' ? { gate: 'waiting' } : { gate: 'open', gateReadId: '1' };
+}

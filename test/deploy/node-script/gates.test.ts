@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rename, stat, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, rename, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { until } from '../../support/redis/until.ts';
@@ -90,8 +90,59 @@ onShells('gates', (stage) => {
     await stage().put('root/proc/77/task/78/wchan', 'wait_for_partner');
     assert.deepEqual(await probe(), ['gate 1 waiting']);
     assert.equal(await run('shut-out', '1', equity), 'done');
-    assert.deepEqual(await probe(), ['gate 1 ignored']);
-    assert.match(await run('warm', '1', equity), /^refused GateIgnored/);
+    assert.deepEqual(await probe(), ['gate 1 open']);
+  });
+
+  const watchLine = async () =>
+    /^gate-watch .*/m.exec((await stage().run(['observe', group, redis, equity, crypto])).stdout)?.[0];
+  /** Reads the gate as a process of the unit, and returns the exit code. */
+  const readAsUnit = async () => {
+    const child = spawn('sh', ['-c', 'read -r _; exec cat "$0"', gate(equity)]);
+    await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, `${child.pid}\n`);
+    child.stdin.end();
+    return (await once(child, 'exit'))[0];
+  };
+
+  it("a watched gate lets every reader pass, but only the unit's read is reported", async () => {
+    await set();
+    assert.equal(await watchLine(), 'gate-watch 1 off');
+    assert.equal(await run('watch-gate', '1', equity), 'done');
+    assert.equal(await run('start', '1', equity), 'done');
+    assert.equal((await program(equity).ended)[0], 0);
+    assert.equal(await watchLine(), 'gate-watch 1 on');
+    assert.equal(await readAsUnit(), 0);
+    assert.match((await watchLine()) ?? '', /^gate-watch 1 off \d+$/);
+    assert.ok((await stat(gate(equity))).isFile());
+    await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, '');
+    await run('warm', '1', equity);
+    assert.equal(await watchLine(), 'gate-watch 1 off');
+  });
+
+  it('a program that runs with a watched gate counts as working, and is stopped', async () => {
+    await set();
+    await run('watch-gate', '1', equity);
+    await run('start', '1', equity);
+    assert.equal(await run('stop', '1', equity), 'done');
+    assert.equal(await stage().stateOf(equity), 'inactive');
+  });
+
+  it('a probe replaces a watcher that has died', async () => {
+    await set();
+    await mkdir(join(gate(''), '.watched'), { recursive: true });
+    execFileSync('mkfifo', [join(gate(''), '.watched', equity)]);
+    await writeFile(join(gate(''), '.watched', `${equity}.pid`), '1\n');
+    await symlink(`.watched/${equity}`, gate(equity));
+    const reading = readAsUnit();
+    await watchLine();
+    assert.equal(await reading, 0);
+  });
+
+  it('a gate behind which a program runs stays shut when it is to be watched', async () => {
+    await set();
+    await run('warm', '1', equity);
+    await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, '77\n');
+    assert.equal(await run('watch-gate', '1', equity), 'done');
+    assert.ok((await lstat(gate(equity))).isFIFO());
   });
 
   it('a process that waits is found in whatever slice its unit is', async () => {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { describe, it } from 'node:test';
+import { it } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
@@ -79,160 +79,14 @@ onShells('the installer', (stage) => {
       .map((entry) => join(entry.parentPath, entry.name));
   };
 
-  describe('with a warm unit whose script runs a container after another program', () => {
-    const warm = [...args, `warm=${equity}`];
-    const start = 'root/opt/bot/start';
-    const procs = `root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`;
-    const isGateless = async () => /gateless/.test((await stage().run(['containers', group, equity])).stdout);
-    const runAs = (pid: number) =>
-      stage().unit(equity, 'active', {
-        ExecStart: `{ path=/opt/bot/start ; argv[]=/opt/bot/start ; ignore_errors=no ; pid=${pid} }`,
-      });
-    const runProgram = async (file: string) => {
-      await stage().put('root/proc/78/comm', 'bot\n');
-      await rm(join(stage().root, 'proc/78/exe'), { force: true });
-      await symlink(file, join(stage().root, 'proc/78/exe'));
-    };
-    const prepare = async (isOld = true) => {
-      await set();
-      await stage().put(start, '#!/bin/sh\n./bot\ndocker run cleanup\n');
-      await runAs(77);
-      await stage().put(procs, '77\n78\n');
-      await stage().put('root/opt/bot/bot', '#!/usr/bin/python3\n');
-      await runProgram('/usr/bin/python3');
-      await install(warm);
-      if (isOld) await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
-    };
-
-    it('an upgrade keeps it warm until its script changes', async () => {
-      await prepare();
-      assert.equal(await isGateless(), false);
-      assert.equal((await install(warm)).code, 0);
-      await stage().put(procs, '');
-      await runAs(99);
-      await stage().put('root/opt/bot/bot', '#!/usr/bin/python3\ncompose_order()\n');
-      await install(warm);
-      assert.equal(verdict(await stage().run(['warm', group, '1', equity])), 'done');
-      await stage().put(start, '#!/bin/sh\n./migrate\ndocker run bot\n');
-      assert.match(verdict(await stage().run(['warm', group, '1', equity])), /cannot wait/);
-    });
-
-    it('the upgrade of another group keeps it warm too', async () => {
-      await prepare();
-      assert.equal((await install(['other', ...onOtherRedis, 'other.service'])).code, 0);
-      assert.equal(await isGateless(), false);
-    });
-
-    const stopWith = async (script: string) => {
-      await stage().put(procs, '');
-      await stage().put(start, `#!/bin/sh\n${script}\n`);
-    };
-    const inContainer = `0::/${equity}.slice/docker-${'a1'.repeat(32)}.scope\n`;
-    for (const [when, change] of Object.entries({
-      "it runs an engine's client": () => stage().put('root/proc/78/comm', 'docker\n'),
-      'it has a container in its slice': () => stage().put('root/proc/78/cgroup', inContainer),
-      'it only sleeps, as between two containers': () => runProgram('/usr/bin/sleep'),
-      'it only runs the client through sudo': () => runProgram('/usr/bin/sudo'),
-      'it is stopped, and its script runs only a container': () =>
-        stopWith(`mkdir -p data; docker run bot sh -c 'cat $UNDERSTUDY_GATE' | ts`),
-      'it is stopped, and its script hands over to a container': () =>
-        stopWith('./migrate; exec docker run bot'),
-      'its script has ended, after it started a container': () => stopWith('./migrate; docker run -d bot'),
-      'it is stopped for ignoring its gate': async () => {
-        await stage().put(procs, '');
-        await stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, '');
-      },
-      'it was cold': () => stage().put(conf, `unit ${equity}\n`),
-    }))
-      it(`an upgrade does not keep it warm if ${when}`, async () => {
-        await prepare();
-        await change();
-        await install(warm);
-        assert.equal(await isGateless(), true);
-      });
-
-    const addSidecar = async () => {
-      await stage().put(procs, '77\n78\n79\n');
-      await stage().put('root/proc/79/cgroup', inContainer);
-    };
-    for (const [when, change] of Object.entries({
-      'it is stopped': () => stage().put(procs, ''),
-      'it is stopped, and its program is a condition': () =>
-        stopWith('if ! ./bot; then docker run alert; fi'),
-      'it is stopped, and its program reads a pipe': () => stopWith('cat conf | ./bot; docker run cleanup'),
-      'it is stopped, and its program runs in the background': () =>
-        stopWith('./bot 2>&1 & exec docker run db'),
-      'it is stopped, and waits at the gate in a branch': () =>
-        stopWith('docker run migrate\n[ -z "$WARM" ] || { cat "$UNDERSTUDY_GATE"; }\ndocker run cleanup'),
-      'a container runs beside its program': addSidecar,
-      'a container runs beside its program in shell': async () => {
-        await stage().put(start, '#!/bin/sh\ndocker run -d db\ncat "$UNDERSTUDY_GATE"\nsleep 9\n');
-        await runProgram('/usr/bin/sleep');
-        await addSidecar();
-      },
-    }))
-      it(`an upgrade keeps it warm if ${when}, unless it has ignored its gate on another node`, async () => {
-        await prepare();
-        await change();
-        await install([...warm, `ignores=${equity}`]);
-        assert.equal(await isGateless(), true);
-        await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
-        await install([...warm, 'ignores=other.service']);
-        assert.equal(await isGateless(), false);
-      });
-
-    it('an upgrade keeps it warm if only a plain program runs, although that once loaded too slowly', async () => {
-      await prepare();
-      await install([...warm, `ignores=${equity}`]);
-      assert.equal(await isGateless(), false);
-    });
-
-    it('an upgrade forgives a slow load on a standby, if another node runs only a plain program', async () => {
-      await prepare();
-      await stage().put(procs, '');
-      await stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, '');
-      await install([...warm, `ignores=${equity}`, `plain=${equity}`]);
-      assert.equal(await isGateless(), false);
-    });
-
-    it('a plain program on another node does not vouch for a script that runs only a container', async () => {
-      await prepare();
-      await stopWith('docker run bot');
-      await install([...warm, `plain=${equity}`]);
-      assert.equal(await isGateless(), true);
-    });
-
-    it('an upgrade keeps a program in shell warm, which is known by its wait at the gate', async () => {
-      await prepare();
-      await stage().put('root/opt/bot/bot', '#!/bin/sh\ncat "$UNDERSTUDY_GATE"\nwhile sleep 1; do :; done\n');
-      await runProgram('/usr/bin/dash');
-      await install(warm);
-      assert.equal(await isGateless(), false);
-    });
-
-    it('after an upgrade, a new service in its Compose file needs the gate', async () => {
-      await prepare();
-      await stage().put(start, '#!/bin/sh\ndocker compose up -d\n./bot &\nsleep infinity\n');
-      await stage().put('root/opt/bot/compose.yaml', 'services: {db: {}}\n');
-      await install(warm);
-      assert.equal(await isGateless(), false);
-      await stage().put('root/opt/bot/compose.yaml', 'services: {db: {}, bot: {}}\n');
-      assert.equal(await isGateless(), true);
-    });
-
-    it('a removal deletes what the upgrade has recorded', async () => {
-      await prepare();
-      await install(warm);
-      assert.equal((await install(['--remove', ...args])).code, 0);
-      await install(warm);
-      assert.equal(await isGateless(), true);
-    });
-
-    it('a later installation does not trust the running copy, which may be older than its script', async () => {
-      await prepare(false);
-      await install(warm);
-      assert.equal(await isGateless(), true);
-    });
+  it('a program that runs with a watched gate keeps running when it turns cold, and its gate stays open', async () => {
+    await set();
+    await install([...args, `warm=${equity}`]);
+    assert.equal(verdict(await stage().run(['watch-gate', group, '1', equity])), 'done');
+    assert.equal(verdict(await stage().run(['start', group, '1', equity])), 'done');
+    assert.equal((await install()).code, 0);
+    assert.equal(await stage().stateOf(equity), 'active');
+    assert.ok((await stat(join(stage().root, 'run/understudy-gates', group, equity))).isFile());
   });
 
   it("guards the job of a timer by the timer's permit, until the timer leaves the group", async () => {

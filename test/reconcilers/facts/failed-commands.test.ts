@@ -3,8 +3,7 @@ import { test } from 'node:test';
 import { type Effect, type Outcome, unknown } from '../../../reconcilers/action.ts';
 import { noteFailedCommand } from '../../../reconcilers/facts/causes/failed-commands.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { emptyMemory, nodeMemory, withNodeMemory } from '../../../reconcilers/facts/memory.ts';
-import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
+import { emptyMemory, nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { unitsFinding } from '../../../reconcilers/plan/programs/unit-placement.ts';
 import { whyNotWarm } from '../../../reconcilers/report/warm-findings.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
@@ -83,20 +82,4 @@ test('nor is a program on the primary', () => {
   ]);
   const group = groupOf({ nodes: { ct100: { host: machine('stopped'), memory } } });
   assert.match(unitsFinding(group, nodeOf(group, 'ct100'))?.message ?? '', /not running on ct100\.$/);
-});
-
-test('once a warm program can be started again, the starts that failed do not count as its exits', () => {
-  const action = { kind: 'warmUp', node: 'ct101', units } as const;
-  const countsAfter = (failures: readonly Outcome[]) => {
-    const before = withNodeMemory(emptyMemory, 'ct101', {
-      failedLoads: { 'bot.service': 2, 'other.service': 2 },
-    });
-    const after = [...failures, { kind: 'done' } as const].reduce(
-      (memory, outcome) => noteOutcome(memory, action, outcome, { endedAt: now, epoch: 1 }),
-      before,
-    );
-    return Object.values(nodeMemory(after, 'ct101').failedLoads ?? {});
-  };
-  assert.deepEqual(countsAfter([full, full]), [0, 2]);
-  assert.deepEqual(countsAfter([full]), [2, 2], 'one timeout says nothing of its exits');
 });

@@ -29,6 +29,10 @@ export class HostDouble implements HostPort {
     return notPlayed('warmUp');
   }
 
+  async watchGate(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('watchGate');
+  }
+
   async shutOut(_units: readonly string[], _epoch: number): Promise<Outcome> {
     return notPlayed('shutOut');
   }

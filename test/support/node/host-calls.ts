@@ -10,7 +10,7 @@ import { redisPort } from './redis-commands.ts';
 import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 import { assignStandby } from './start-hook.ts';
-import { beginStop, crash, isPastGate, isUnknown, type SimUnit } from './unit.ts';
+import { beginStop, crash, isPastGate, isUnknown, type SimUnit, watchGate } from './unit.ts';
 import { hasWatchdog, makeRoom, notePromise, renew, restartWatchdog } from './watchdog.ts';
 
 export interface HostCall {
@@ -108,6 +108,14 @@ export abstract class HostCalls extends HostDouble {
       return stopped;
     };
     return this.send({ verb: 'warm', units, epoch, apply });
+  }
+
+  override watchGate(units: readonly string[], epoch: number): Promise<Outcome> {
+    const apply = (): Outcome => {
+      for (const unit of this.#units(units)) watchGate(unit);
+      return done;
+    };
+    return this.send({ verb: 'watchGate', units, epoch, apply });
   }
 
   override kill(units: readonly string[], epoch: number): Promise<Outcome> {

@@ -20,7 +20,16 @@ import {
 } from './server.ts';
 import { removeGuards } from './sim-guard.ts';
 import { openWithoutController } from './start-hook.ts';
-import { isDown, isPastGate, nextChangeAt, type SimUnit, start, supervise, terminate } from './unit.ts';
+import {
+  isDown,
+  isPastGate,
+  nextChangeAt,
+  type SimUnit,
+  shutGate,
+  start,
+  supervise,
+  terminate,
+} from './unit.ts';
 import { runWatchdog, type WatchdogNode } from './watchdog.ts';
 import { WriteLog } from './write-log.ts';
 
@@ -336,7 +345,7 @@ export class Stage {
   warmUnit(name: string, unit: string): void {
     const own = this.machine(name).units.get(unit);
     if (own?.gate === undefined || !isDown(own)) return;
-    own.gate = 'closed';
+    shutGate(own);
     start(own, this.now);
   }
 

@@ -33,7 +33,11 @@ export interface SimUnit {
   notSetUp?: boolean;
   /** Of a warm program: closed, it waits there and does nothing. */
   gate?: 'closed' | 'open';
-  /** How long it takes to reach its gate after a start, in ms. */
+  /** Its gate is watched, and its next run will be seen to read it. */
+  isGateWatched?: boolean;
+  /** The run that was seen to read its gate. */
+  gateReadId?: string;
+  /** How long it takes to reach its gate after a start, in ms. Infinity: it never reads its gate. */
   gateAfterMs?: number;
   /** Until then (ms), its start waits for another unit. */
   queuedUntil?: number;
@@ -72,7 +76,24 @@ export const isUnknown = (unit: SimUnit | undefined): boolean =>
 export function enter(unit: SimUnit, state: SimUnit['state'], now: number): void {
   unit.state = state;
   unit.since = now;
-  if (state === 'running') unit.runs += 1;
+  if (state !== 'running') return;
+  unit.runs += 1;
+  if (unit.isGateWatched !== true || unit.gateAfterMs === Number.POSITIVE_INFINITY) return;
+  unit.isGateWatched = false;
+  unit.gateReadId = `${unit.runs}`;
+}
+
+export function watchGate(unit: SimUnit): void {
+  if (unit.gate === undefined || (unit.gate === 'closed' && !isDown(unit))) return;
+  unit.gate = 'open';
+  unit.isGateWatched = true;
+  delete unit.gateReadId;
+}
+
+export function shutGate(unit: SimUnit): void {
+  unit.gate = 'closed';
+  unit.isGateWatched = false;
+  delete unit.gateReadId;
 }
 
 function exit(unit: SimUnit, result: string, now: number): void {
@@ -107,7 +128,7 @@ export function crash(unit: SimUnit, now: number): void {
 /** By the watchdog or a power loss. Its next start finds the gate closed. */
 export function terminate(unit: SimUnit): void {
   unit.state = 'stopped';
-  if (unit.gate !== undefined) unit.gate = 'closed';
+  if (unit.gate !== undefined) shutGate(unit);
 }
 
 /** When (ms) its state changes without a command. */
@@ -142,6 +163,8 @@ export function unitView(name: string, unit: SimUnit, now: number): UnitView {
       ? {}
       : { result: lastExit.result, endedSeconds: (now - since) / 1000 }),
     ...(gate === undefined ? {} : { gate: gate === 'closed' && !isLoading ? ('waiting' as const) : gate }),
+    ...(gate === undefined ? {} : { isGateWatched: unit.isGateWatched === true }),
+    ...(unit.gateReadId === undefined ? {} : { gateReadId: unit.gateReadId }),
     ...(state === 'running' ? { mainPid: since, startedSeconds: (now - since) / 1000 } : {}),
     notifiesReady: kind !== 'crashes' && unit.hasTrial !== true,
     ...(kind === 'once' ? { runsOnce: true } : {}),

@@ -128,7 +128,9 @@ export class SimGroup {
     for (const { name, standby } of change.units)
       for (const host of this.world.hosts.values()) {
         const unit = host.units.get(name);
-        if (unit !== undefined && standby === 'Warm') unit.gate ??= 'open';
+        // It has had a gate from the start, and has been seen to read it.
+        if (unit !== undefined && standby === 'Warm' && unit.gate === undefined)
+          Object.assign(unit, { gate: 'open', gateReadId: '0' });
       }
   }
 

@@ -1,9 +1,11 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import {
   closeSync,
   constants,
   existsSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -14,9 +16,17 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../../ports/error-code.ts';
+import { shippedFile } from '../../../ports/shipped-files.ts';
+import { HostFault } from './host-fault.ts';
+import type { UnitPaths } from './unit-folder.ts';
+
+export type GateView = Pick<UnitView, 'gate' | 'isGateWatched' | 'gateReadId'>;
+type GatePaths = Pick<UnitPaths, 'gate' | 'marker' | 'record'>;
+
+const watchScript = shippedFile('deploy/local-gate.sh');
 
 /** For how long (ms), and how often, readers are woken: a program may have been just about to open the old FIFO. */
 const wakeForMs = 10_000;
@@ -24,18 +34,43 @@ const wakeEveryMs = 50;
 
 /**
  * Lets a standby's program start early and wait. The program reads its gate, a file, before it begins work. A
- * shut gate is a FIFO, so the read blocks. Call `shut` only while the unit is down. deploy/understudy-node
- * does the same on SSH hosts.
+ * shut gate is a FIFO, so the read blocks. Call `shut` only while the unit is down. A watched gate is a
+ * symlink, and open. deploy/understudy-node does the same on SSH hosts.
  */
 export class LocalGate {
+  readonly #place: GatePaths;
   readonly #file: string;
 
-  constructor(file: string) {
-    this.#file = file;
+  constructor(place: GatePaths) {
+    this.#place = place;
+    this.#file = place.gate;
   }
 
   get isShut(): boolean {
-    return statSync(this.#file, { throwIfNoEntry: false })?.isFIFO() === true;
+    return lstatSync(this.#file, { throwIfNoEntry: false })?.isFIFO() === true;
+  }
+
+  get #isLink(): boolean {
+    return lstatSync(this.#file, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  }
+
+  /** Opens the gate so that `probe` will show the program's next read. Throws HostUnusable. */
+  async watch(): Promise<void> {
+    if (!(await this.#runScript('watch')))
+      throw new HostFault('HostUnusable', `${this.#file} cannot be watched. Check its folder and the disk.`);
+  }
+
+  /** The watcher gets a session of its own, because the program must pass even if the controller has gone. */
+  async #runScript(verb: 'watch' | 'keep'): Promise<boolean> {
+    const { gate, marker, record } = this.#place;
+    const script = spawn('/bin/sh', [watchScript, verb, gate, marker, record], {
+      cwd: '/',
+      env: { PATH: '/usr/local/bin:/usr/bin:/bin' },
+      detached: true,
+      stdio: 'ignore',
+    });
+    const [code] = await once(script, 'exit').catch(() => []);
+    return code === 0;
   }
 
   shut(): void {
@@ -50,7 +85,7 @@ export class LocalGate {
    * Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for `wakeForMs`.
    */
   open(epoch: number): void {
-    if (this.#isOpenFor(epoch)) return;
+    if (this.#isLink || this.#isOpenFor(epoch)) return;
     const oldFifo = `${this.#file}.was`;
     mkdirSync(dirname(this.#file), { recursive: true });
     rmSync(oldFifo, { force: true });
@@ -71,15 +106,19 @@ export class LocalGate {
   }
 
   /** The gate's state, including whether the program waits at it. `someProcess` applies a check to its processes. */
-  async probe(
-    someProcess: (passes: (pid: number) => boolean) => Promise<boolean>,
-  ): Promise<NonNullable<UnitView['gate']>> {
-    if (!this.isShut) {
-      // The controller that opened the gate may have been killed before it had woken every reader.
-      wake(`${this.#file}.was`);
-      return 'open';
+  async probe(someProcess: (passes: (pid: number) => boolean) => Promise<boolean>): Promise<GateView> {
+    if (this.isShut)
+      return { gate: (await someProcess(isWaiting)) ? 'waiting' : 'closed', isGateWatched: false };
+    // The controller that opened the gate may have been killed before it had woken every reader.
+    wake(`${this.#file}.was`);
+    if (!this.#isLink) return { gate: 'open', isGateWatched: false };
+    if (statSync(this.#file, { throwIfNoEntry: false })?.isFIFO() === true) {
+      await this.#runScript('keep');
+      return { gate: 'open', isGateWatched: true };
     }
-    return (await someProcess(isWaiting)) ? 'waiting' : 'closed';
+    const readFile = join(dirname(this.#file), '.watched', `${basename(this.#file)}.read`);
+    const gateReadId = attempt(() => readFileSync(readFile, 'utf8').trim());
+    return { gate: 'open', isGateWatched: false, ...(gateReadId && { gateReadId }) };
   }
 }
 

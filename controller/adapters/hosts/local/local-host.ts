@@ -19,8 +19,8 @@ import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { ContainerGates, containerFaultsOf } from './local-containers.ts';
-import { LocalGate } from './local-gate.ts';
+import { containerFaultsOf } from './local-containers.ts';
+import { type GateView, LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
@@ -35,18 +35,16 @@ import {
 } from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPaths } from './unit-folder.ts';
-import { lastExitOf, probeUnit } from './unit-probe.ts';
-import { someProcessOf } from './unit-processes.ts';
+import { lastExitOf, probeUnit, recordOf } from './unit-probe.ts';
+import { processesOf, someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
 import { answersOutsideUnit, killMain, stopOptionsOf, stopProcesses } from './unit-stop.ts';
-import { markUpgraded, recordHelpers, type WarmUnits } from './upgrade-records.ts';
 
 export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
   readonly directory: string;
   readonly units: readonly string[];
-  readonly warmUnits?: WarmUnits;
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
   /**
@@ -80,10 +78,9 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
   readonly #stopping = new Set<string>();
+  /** The units that may work although their gates are shut. */
   readonly #gateIgnorers = new Set<string>();
-  readonly #containerGates = new ContainerGates();
   #folder: UnitFolder | undefined;
-  #upgrade: Promise<unknown> | undefined;
   #isClosed = false;
 
   constructor(options: LocalHostOptions) {
@@ -94,12 +91,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async observe(): Promise<HostView> {
     try {
       const folder = this.#openFolder();
-      const { units, redisUnit, warmUnits } = this.#options;
-      this.#upgrade ??= recordHelpers(
-        units.map((name) => folder.place(name)),
-        warmUnits,
-      );
-      await this.#upgrade;
+      const { units, redisUnit } = this.#options;
       const [redis, ...views] = await Promise.all(
         [redisUnit, ...units].map((name) => this.#unitView(folder, name)),
       );
@@ -132,8 +124,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
       if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
       for (const unit of prepared) {
-        markUpgraded(unit.place);
-        new LocalGate(unit.place.gate).open(epoch);
+        new LocalGate(unit.place).open(epoch);
         await startPrepared(unit);
       }
     });
@@ -143,22 +134,26 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#locked('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       for (const unit of prepared) {
-        // The next probe shows why.
-        if (!(await this.#containerGates.check(unit.place, unit.definition))) continue;
-        markUpgraded(unit.place);
-        const gate = new LocalGate(unit.place.gate);
-        if (!gate.isShut) {
+        const gate = new LocalGate(unit.place);
+        if (!gate.isShut || this.#gateIgnorers.has(unit.place.name)) {
           await stopProcesses(unit.place, unit.definition);
           gate.shut();
+          this.#gateIgnorers.delete(unit.place.name);
         }
         await startPrepared(unit);
       }
     });
   }
 
-  /**
-   * Stops units that ignore their gates, and flags them until this process exits: no `node install` resets that here.
-   */
+  async watchGate(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#locked('programs', epoch, async (folder) => {
+      for (const place of units.map((name) => folder.place(name))) {
+        const gate = new LocalGate(place);
+        if (!gate.isShut || processesOf(place, recordOf(place)).length === 0) await gate.watch();
+      }
+    });
+  }
+
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
     for (const name of units) this.#gateIgnorers.add(name);
     return this.beginStop(units, epoch);
@@ -168,12 +163,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#locked('programs', epoch, async (folder) => {
       const places = [...new Set(units)]
         .map((name) => folder.place(name))
-        .filter(
-          ({ name, gate }) =>
-            this.#gateIgnorers.has(name) ||
-            this.#containerGates.hasFailed(name) ||
-            !new LocalGate(gate).isShut,
-        );
+        .filter((place) => this.#gateIgnorers.has(place.name) || !new LocalGate(place).isShut);
       const stops = places.map((place) =>
         this.#trackStop([place.name], stopProcesses(place, stopOptionsOf(place))),
       );
@@ -392,7 +382,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       enabledAtBoot: false,
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
-      ...(this.#options.units.includes(name) ? await this.#gateView(place, probe.record, definition) : {}),
+      ...(this.#options.units.includes(name) ? await this.#gateView(place, probe.record) : {}),
       ...(isStopping ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
@@ -406,17 +396,9 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return { ...common, state: isStopRequested ? 'stopping' : probe.state, result: probe.result };
   }
 
-  async #gateView(
-    place: UnitPaths,
-    record?: UnitRecord,
-    definition?: UnitDefinition,
-  ): Promise<Partial<UnitView>> {
-    if (this.#gateIgnorers.has(place.name)) return { gate: 'ignored' };
-    if (this.#containerGates.isGateless(place, definition)) return { isGateUnreachable: true };
-    const gate = await new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
-    if (gate === 'closed' && record?.main !== undefined)
-      this.#containerGates.checkCopy(place, definition, record.main.pid);
-    return { gate };
+  async #gateView(place: UnitPaths, record?: UnitRecord): Promise<GateView> {
+    const view = await new LocalGate(place).probe((passes) => someProcessOf(place, record, passes));
+    return this.#gateIgnorers.has(place.name) ? { ...view, gate: 'open' } : view;
   }
 
   /** Parses the unit file, with a cache. Returns undefined if there is no file. */

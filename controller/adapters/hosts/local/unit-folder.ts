@@ -14,10 +14,8 @@ export interface UnitPaths {
   /** The state file that the unit's supervisor writes. Its folder is watched, so nothing else may be written there. */
   readonly record: string;
   readonly log: string;
-  /** While this is a FIFO, its program waits (local-gate.ts). */
+  /** While this is shut, its program waits (local-gate.ts). */
   readonly gate: string;
-  /** The hash of its text, if its containers are known to only help its program (upgrade-records.ts). */
-  readonly helpers: string;
   /** For Redis's unit: the file with the role it must start in (redis/start-record.ts). */
   readonly startRecord: string;
   /** Not a path: the `NAME=value` in the environment of the unit's processes, by which they are found. */
@@ -61,7 +59,6 @@ export class UnitFolder {
       record: recordFile(this.directory, name),
       log: logFile(this.directory, name),
       gate: join(unitFolders(this.directory).own, 'gates', name),
-      helpers: join(unitFolders(this.directory).own, 'helpers', name),
       startRecord: join(unitFolders(this.directory).own, 'start-records', name),
       marker: `UNDERSTUDY_UNIT=${file}`,
     };

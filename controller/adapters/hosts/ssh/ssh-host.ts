@@ -227,6 +227,10 @@ export class SshHost implements Required<HostPort> {
     return this.#runOnUnits('warm', units, epoch);
   }
 
+  async watchGate(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#runOnUnits('watch-gate', units, epoch);
+  }
+
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
     return this.#runOnUnits('shut-out', units, epoch);
   }

@@ -43,8 +43,6 @@ export interface NodeState {
   /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
-  /** For the installer: what any node has seen of its warm units (gate-evidence.ts). */
-  readonly gateEvidence?: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
@@ -169,8 +167,7 @@ export function runInstaller(
       redisPort: redis.port,
     });
     if (removal === undefined) {
-      const more = [...(installation.more ?? []), ...(node.gateEvidence ?? [])];
-      return changesOf(await installTried(login, controller, { ...installation, more }));
+      return changesOf(await installTried(login, controller, installation));
     }
     const changes: string[] = [];
     for (const one of removalsOn(node, { ...installation, more: removal }))
@@ -275,8 +272,8 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
-  const byNode = nodes.map(async ({ name, login, gateEvidence = [] }) => {
-    const script = await containerScript(`gate_evidence=${shellWord(gateEvidence.join(' '))}\n${call}`);
+  const byNode = nodes.map(async ({ name, login }) => {
+    const script = await containerScript(call);
     return containerFindingsOn(
       group.spec,
       { name },

@@ -24,6 +24,7 @@ const actions: { readonly [Kind in Action['kind']]: readonly [Extract<Action, { 
   stopUnits: [{ kind: 'stopUnits', node: 'ct100', units }, /bot\.service/],
   warmUp: [{ kind: 'warmUp', node: 'ct100', units }, /bot\.service on ct100, to load and wait/],
   shutOut: [{ kind: 'shutOut', node: 'ct100', units }, /does not wait at its gate/],
+  watchGate: [{ kind: 'watchGate', node: 'ct100', units }, /bot\.service on ct100 to read the gate/],
   rehearse: [{ kind: 'rehearse', node: 'ct100', units }, /bot\.service/],
   beginStop: [{ kind: 'beginStop', node: 'ct100', units }, /bot\.service/],
   fence: [{ kind: 'fence', node: 'ct100', method: 'stopRedis' }, /stop its Redis/],

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
-import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
-import { failedLoadsAfter } from '../../../../reconcilers/facts/programs/failed-loads.ts';
 import { runAfter } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { warmStandbys } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import { steadyStatePlan } from '../../../../reconcilers/plan/steady-state.ts';
@@ -17,6 +15,7 @@ const [first = ''] = units;
 /** Where each program of a node stands. */
 const gates = ({ world }: SimGroup, name: string): string[] =>
   [...world.host(name).units.values()].map(({ state, gate }) => `${state} ${gate}`);
+const status = { internal: { provenGates: [first] } };
 const waits = ['running closed', 'running closed'];
 const works = ['running open', 'running open'];
 
@@ -70,13 +69,13 @@ test('a program that is held, or cold again, does not wait either', async () => 
   assert.deepEqual([gates(group, 'a')[0], gates(group, 'b')[0]], ['running open', 'stopped closed']);
 });
 
-test('a program that does not ask to pass in time is stopped and named, with the line that it lacks', () => {
-  const standby = (gate: 'closed' | 'waiting' | 'ignored' | undefined, upFor: number) => {
-    const state = gate === 'ignored' ? 'stopped' : 'running';
-    const view = { ...plainUnit(first, state), ...(gate === undefined ? {} : { gate }) } as const;
+test('a program that does not ask to pass in time is stopped', () => {
+  const standby = (gate: 'closed' | 'waiting' | undefined, upFor: number) => {
+    const view = { ...plainUnit(first, 'running'), ...(gate === undefined ? {} : { gate }) } as const;
     const memory = { unitRuns: { [first]: { ends: 0, crashes: 0, upSince: now - upFor * 1_000 } } };
     const group = groupOf({
       spec: { units: [{ name: first, standby: 'Warm' }] },
+      status,
       nodes: {
         ct100: { redis: primaryView(), host: machine('running') },
         ct101: { redis: replicaOf('ct100'), host: machine('stopped', { units: [view] }), memory },
@@ -88,29 +87,7 @@ test('a program that does not ask to pass in time is stopped and named, with the
   assert.deepEqual(standby('closed', 110).actions, []);
   assert.deepEqual(standby('waiting', 500).actions, []);
   assert.deepEqual(standby('closed', 130).actions, [{ kind: 'shutOut', node: 'ct101', units: [first] }]);
-  const { actions, finding } = standby('ignored', 0);
-  assert.deepEqual(actions, []);
-  assert.match(
-    finding?.message ?? '',
-    /did not wait at its gate on ct101.*UNDERSTUDY_GATE.*node install --node ct101$/s,
-  );
   assert.match(standby(undefined, 0).finding?.message ?? '', /ct101 has no gate for it/);
-});
-
-test('a program that is kept down for lack of a working gate does not count as one that keeps ending', () => {
-  const countWith = (gate: Pick<UnitView, 'gate' | 'isGateUnreachable'>) => {
-    const view = { ...plainUnit(first, 'failed'), ...gate };
-    const memory = { failedLoads: { [first]: 2 } };
-    const facts = groupOf({
-      spec: { units: [{ name: first, standby: 'Warm' }] },
-      nodes: { ct101: { host: machine('stopped', { units: [view] }), memory } },
-    });
-    const runs = { [first]: runAfter(undefined, view, now) };
-    return failedLoadsAfter(facts, nodeOf(facts, 'ct101'), runs)?.[first];
-  };
-  assert.equal(countWith({ gate: 'closed' }), 2);
-  assert.equal(countWith({ gate: 'ignored' }), 0);
-  assert.equal(countWith({ isGateUnreachable: true }), 0);
 });
 
 test('a program that has waited and goes on though nobody opened its gate is stopped soon, a debugger may hold it for a moment', () => {
@@ -120,6 +97,7 @@ test('a program that has waited and goes on though nobody opened its gate is sto
     for (let at = now - upForMs; at <= now; at += 1_000) run = runAfter(run, view('closed'), at);
     const group = groupOf({
       spec: { units: [{ name: first, standby: 'Warm' }] },
+      status,
       nodes: {
         ct100: { redis: primaryView(), host: machine('running') },
         ct101: {
@@ -181,6 +159,7 @@ test('no warm program is started while Redis there stops or is stopped, since it
     });
     const group = groupOf({
       spec: { units: [{ name: first, standby: 'Warm' }] },
+      status,
       nodes: { ct101: { redis: state === 'running' ? replicaOf('ct100') : { state: 'refused' }, host } },
     });
     return warmStandbys(group, nodeOf(group, 'ct100')).length > 0;

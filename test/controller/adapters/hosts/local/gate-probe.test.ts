@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
+import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
 import { stopUnit } from '../../../../support/redis/stop-unit.ts';
 import { until } from '../../../../support/redis/until.ts';
 
-/** Starts the script as a warm standby, and returns a probe of its gate. */
-async function warm(t: TestContext, script: string): Promise<() => Promise<string | undefined>> {
+const units = ['bot.service'];
+
+function hostWith(t: TestContext, script: string): LocalHost {
   const directory = mkdtempSync(join(tmpdir(), 'understudy-gate-'));
-  const units = ['bot.service'];
   writeFileSync(join(directory, 'bot.sh'), script);
   writeFileSync(join(directory, 'bot.service'), `[Service]\nExecStart=/bin/sh ${directory}/bot.sh\n`);
   const host = new LocalHost({ directory, units, redisUnit: 'redis-server.service' });
@@ -19,12 +20,25 @@ async function warm(t: TestContext, script: string): Promise<() => Promise<strin
     host.close();
     rmSync(directory, { recursive: true });
   });
-  assert.equal((await host.warmUp(units, 1)).kind, 'done');
-  return async () => {
-    const view = await host.observe();
-    return view.state === 'answers' ? view.units[0]?.gate : undefined;
-  };
+  return host;
 }
+
+/** Starts the script as a warm standby, and returns a probe of its gate. */
+async function warm(t: TestContext, script: string): Promise<() => Promise<string | undefined>> {
+  const host = hostWith(t, script);
+  assert.equal((await host.warmUp(units, 1)).kind, 'done');
+  return async () => unitsOn(await host.observe())[0]?.gate;
+}
+
+test('a watched gate reports the read of its program, which passes', async (t) => {
+  const host = hostWith(t, 'cat "$UNDERSTUDY_GATE"; true');
+  const view = async () => unitsOn(await host.observe())[0];
+  assert.equal((await host.watchGate(units, 1)).kind, 'done');
+  assert.deepEqual([(await view())?.isGateWatched, (await view())?.gateReadId], [true, undefined]);
+  await host.startUnits(units, 1);
+  await until('it has passed', async () => (await view())?.state === 'stopped');
+  assert.match((await view())?.gateReadId ?? '', /^\d+$/);
+});
 
 for (const [who, script] of [
   ['main process', 'read -r _ <"$UNDERSTUDY_GATE"'],

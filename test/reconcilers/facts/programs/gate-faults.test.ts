@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
 import { groupView } from '../../../controller/commands/cli/view-fixture.ts';
-import type { SimUnit } from '../../../support/node/unit.ts';
+import { enter, type SimUnit } from '../../../support/node/unit.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 
 const [name = ''] = units;
@@ -42,42 +42,36 @@ const exits: readonly (readonly [string, number, Partial<SimUnit>])[] = [
 ];
 
 for (const [what, afterMs, exit] of exits)
-  test(`a warm program that ${what} keeps FailoverReady False until it reaches its gate`, async () => {
+  test(`a warm program that ${what} stays cold and keeps FailoverReady False, until its next read`, async () => {
     const { group, bot } = await warmGroup();
     const { world } = group;
     Object.assign(bot, { state: 'stopped', gateAfterMs: afterMs + 5_000 });
-    for (let loads = 0; loads < 4;) {
-      if (bot.state === 'running' && world.now - bot.since >= afterMs) {
-        Object.assign(bot, exit, { since: world.now });
-        loads += 1;
-      }
-      if (loads === 3) group.restart();
+    while (bot.state !== 'running' || world.now - bot.since < afterMs) await step(group);
+    Object.assign(bot, exit, { since: world.now });
+    const { runs } = bot;
+    for (let pass = 0; pass < 80; pass += 1) {
+      if (pass === 20) group.restart();
       await step(group);
-      if (loads < 2) continue;
-      assert.equal(readiness(group), 'UnitsNotRunning', `after ${loads} loads, ${bot.state}`);
+      assert.equal(readiness(group), exit.state === 'stopped' ? 'IgnoresItsGate' : 'UnitsNotRunning');
     }
+    assert.equal(bot.runs, runs);
     assert.equal(isShownAsRight(group), false);
-    while (bot.state !== 'running' || world.now - bot.since < afterMs + 5_000) {
-      assert.equal(readiness(group), 'UnitsNotRunning');
-      await step(group);
-    }
-    // A crash loop takes longer to clear.
-    for (let pass = 0; pass < 200 && readiness(group) !== 'WouldSucceed'; pass += 1) await step(group);
+    const working = world.host('a').units.get(name);
+    assert.ok(working);
+    enter(working, 'running', world.now);
+    for (let pass = 0; pass < 100; pass += 1) await step(group);
     assert.equal(readiness(group), 'WouldSucceed');
     assert.equal(isShownAsRight(group), true);
   });
 
-test('one failed load, after an exit at the gate, leaves FailoverReady True', async () => {
+test('an exit at the gate leaves the program warm', async () => {
   const { group, bot } = await warmGroup();
-  bot.gateAfterMs = 5_000;
-  for (const passes of [4, 20]) {
-    bot.state = 'failed';
-    for (let pass = 0; pass < passes; pass += 1) {
-      await step(group);
-      assert.equal(readiness(group), 'WouldSucceed');
-    }
-    assert.equal(bot.state, 'running');
+  Object.assign(bot, { state: 'failed', gateAfterMs: 5_000 });
+  for (let pass = 0; pass < 20; pass += 1) {
+    await step(group);
+    assert.equal(readiness(group), 'WouldSucceed');
   }
+  assert.equal(bot.state, 'running');
 });
 
 test('a start that waits behind Redis is no failed load, and does not use up the time to reach the gate', async () => {
