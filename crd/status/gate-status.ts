@@ -13,6 +13,7 @@ const gateFaultSchema = recordOf('A warm program did not reach its gate on a sta
     .array(z.string().describe('NODE/ID'))
     .optional()
     .describe('The reads of its gate that were known then, and so prove nothing any more'),
+  hasFailedCheck: flag('Its check has failed there too, which explains a crash'),
   isRetried: flag('The program has read its gate on another node since, so it may try again'),
   isRepeated: flag('That try has failed too, so only a read on this node counts now'),
 });

@@ -129,16 +129,19 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   };
 }
 
-/** Why a rollout could not load the programs on this node. One that is about to begin retries a crash. */
+/** Why a rollout could not load the programs on this node. It retries an earlier crash, and reports a new one itself. */
 export function whyNoGate(group: GroupFacts, node: NodeFacts): Finding | undefined {
-  const isRetried = ({ name }: UnitView): boolean =>
-    group.status.rollouts?.open === undefined &&
-    gateFaultFor(group.status, node.name, name)?.cause === 'Crashed';
+  const isLeftToRollout = ({ name }: UnitView): boolean => {
+    const fault = gateFaultFor(group.status, node.name, name);
+    return (
+      fault?.cause === 'Crashed' && (group.status.rollouts?.open === undefined || fault.node === node.name)
+    );
+  };
   return firstAmong(
     warmUnits(group, node),
     (unit) =>
       missingGate(group, node, unit) ??
-      (isRetried(unit) ? undefined : (gateFault(group, node, unit) ?? unprovenGate(group, node, unit))),
+      (isLeftToRollout(unit) ? undefined : (gateFault(group, node, unit) ?? unprovenGate(group, node, unit))),
   );
 }
 

@@ -55,7 +55,7 @@ export function ignoresItsGate(
 
 function hasExitedBeforeGate(
   { begunAt }: GroupFacts,
-  { memory }: NodeFacts,
+  { memory, host }: NodeFacts,
   unit: UnitView,
   { ends }: UnitRun,
 ): boolean {
@@ -63,6 +63,7 @@ function hasExitedBeforeGate(
   const wasLoading = last?.isGated === true && last.gate === undefined && last.isAsked !== true;
   // A probe that began before the start shows the end of the previous run.
   if (!wasLoading || unit.gate !== 'closed' || begunAt < last.upSince) return false;
+  if (host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId)) return false;
   if (ends <= last.ends && !isUnitDown(unit)) return false;
   const isOwn = unit.lastExit?.isOwn ?? last.stoppingSince === undefined;
   // A local host cannot tell who has sent a signal.

@@ -53,14 +53,23 @@ const isSeenAtGate = ({ nodes }: GroupFacts, unit: string): boolean =>
       node.recorded?.units?.some(({ name, state }) => name === unit && state === 'waiting'),
   );
 
+function checkOf({ spec }: GroupFacts, { memory }: NodeFacts, unit: string): string | undefined {
+  const { check = '' } = spec.units.find(({ name }) => name === unit) ?? {};
+  return memory.rehearsal?.checks[check]?.state;
+}
+
 /** Returns what is left of a recorded fault after this probe. */
-function faultAfter({ nodes, status }: GroupFacts, fault: GateFault): GateFault | [] {
+function faultAfter(group: GroupFacts, fault: GateFault): GateFault | [] {
+  const { nodes, status } = group;
   const node = nodes.find(({ name }) => name === fault.node);
   const hasNewRead = (among: readonly NodeFacts[]): boolean =>
     readsOn(among, fault.name).some((read) => fault.earlierReads?.includes(read) !== true);
   if (node === undefined || waitsOn(node, fault.name) || hasNewRead([node])) return [];
   // A rollout brings the fix for code that did not load, and ends at the next crash.
   if (fault.cause === 'Crashed' && status.rollouts?.open?.step === 'Stop') return [];
+  const check = fault.cause === 'Crashed' ? checkOf(group, node, fault.name) : undefined;
+  if (check === 'failed') return { ...fault, hasFailedCheck: true };
+  if (check === 'passed' && fault.hasFailedCheck === true) return [];
   // Without a limit, a worker that recycles on the primary would restart a copy without a gate for ever.
   return fault.isRepeated !== true && hasNewRead(nodes) ? { ...fault, isRetried: true } : fault;
 }

@@ -165,6 +165,7 @@ test('a controller on the standby hides neither crashing programs nor failed che
   const failed = { state: 'failed', endedAt: now } as const;
   const group = groupOf({
     spec: { units: units.map((name) => ({ name, standby: 'Warm', check: 'check.service' })) },
+    status: { internal: { provenGates: [...units] } },
     nodes: {
       ct101: {
         host: machine('running', {

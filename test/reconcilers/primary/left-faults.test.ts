@@ -5,7 +5,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { HostView, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { endProcess } from '../../support/node/server.ts';
-import type { SimUnit } from '../../support/node/unit.ts';
+import { enter, type SimUnit } from '../../support/node/unit.ts';
 import { addCheck } from '../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 
@@ -112,6 +112,9 @@ for (const [when, failsBehindGate, readiness] of [
     await story.leaveB();
     assert.notEqual(story.readiness, 'WouldSucceed');
     story.brokenOn = undefined;
+    // An exit before the gate has cost the program its proof, which a restart on the primary brings back.
+    const { world } = story.group;
+    enter(world.host('a').units.get(program) as SimUnit, 'running', world.now);
     await story.seconds(200);
     assert.equal(story.readiness, readiness);
   });

@@ -69,6 +69,7 @@ test('the programs of a standby that shuts down are not called loading', () => {
   const waitsOn = (more: object) =>
     findingOf('WaitingForPrograms', {
       spec,
+      status: { internal: { provenGates: [...units] } },
       nodes: { ct101: { host: machine('stopped', { ...stopped, ...more }) } },
     });
   assert.ok(waitsOn({}));

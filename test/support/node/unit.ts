@@ -150,7 +150,7 @@ export function supervise(unit: SimUnit, now: number): void {
 export function unitView(name: string, unit: SimUnit, now: number): UnitView {
   if (isUnknown(unit)) return plainUnit(name, 'unknownUnit');
   const { state, kind, restarts, gate, since, gateAfterMs, lastExit, restartsItself = false } = unit;
-  const isLoading = gateAfterMs !== undefined && (state !== 'running' || now - since < gateAfterMs);
+  const isLoading = state !== 'running' || now - since < (gateAfterMs ?? 0);
   return {
     ...plainUnit(name, state),
     restarts,

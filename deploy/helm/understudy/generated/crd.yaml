@@ -4447,7 +4447,7 @@ spec:
                           description: Name of the check unit
                           type: string
                       failedLoads:
-                        description: Warm programs that keep exiting on this node, and have not reached their gate since
+                        description: Warm programs that have exited on this node before their gate, and are cold since
                         type: array
                         items:
                           description: Name of the unit
@@ -5741,6 +5741,55 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
+                    provenGates:
+                      description: The warm programs that have been seen to read their gates
+                      type: array
+                      items:
+                        description: Name of the unit
+                        type: string
+                    gateFaults:
+                      description: The faults that keep such a program cold
+                      type: array
+                      items:
+                        description: A warm program did not reach its gate on a standby
+                        type: object
+                        required:
+                          - name
+                          - node
+                          - cause
+                          - time
+                        properties:
+                          name:
+                            description: Name of the unit
+                            type: string
+                          node:
+                            description: Name of the node
+                            type: string
+                          cause:
+                            description: It ended before its gate, with or without an error, or it kept running without waiting there
+                            type: string
+                            enum:
+                              - Crashed
+                              - Exited
+                              - Ignored
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          earlierReads:
+                            description: The reads of its gate that were known then, and so prove nothing any more
+                            type: array
+                            items:
+                              description: NODE/ID
+                              type: string
+                          hasFailedCheck:
+                            description: Its check has failed there too, which explains a crash
+                            type: boolean
+                          isRetried:
+                            description: The program has read its gate on another node since, so it may try again
+                            type: boolean
+                          isRepeated:
+                            description: That try has failed too, so only a read on this node counts now
+                            type: boolean
                     sidelined:
                       description: Nodes on which a restore has left other data than the group's, until they have resynced
                       type: array

@@ -1,6 +1,7 @@
 /** The life of a shipped installation. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Status } from '../../../../crd/status.ts';
 import { blocksOf, guide } from '../../lab/page-blocks.ts';
 import { nodeNames } from '../group-document.ts';
 import { areTrue } from '../installation.ts';
@@ -8,6 +9,7 @@ import { type Scenario, type ShippedWay, shippedWays } from '../scenario.ts';
 import { botUnits } from '../shipped/bots.ts';
 import { allFeatures } from '../shipped/features.ts';
 import type { Site } from '../shipped/site.ts';
+import { waitsOn } from './warm-programs.ts';
 
 /** Lets the controller's key run the guide's fence script on the hypervisor. */
 export async function authorizeFence(site: Site): Promise<void> {
@@ -42,14 +44,22 @@ export const installation: Scenario<ShippedWay> = {
 
 export const everyFeature: Scenario<ShippedWay> = {
   name: 'every feature',
-  about: 'Every feature is switched on, without restarting anything.',
+  about:
+    'Every feature is switched on, without restarting anything. One restart of the bots then makes them warm.',
   on: shippedWays,
-  async run(site, { primary }) {
+  async run(site, { primary, standby }) {
     await authorizeFence(site);
+    const lackProof = ({ findings = [] }: Status) => findings.some(({ reason }) => reason === 'GateUnproven');
     await site.undisturbed(primary, async () => {
       await site.target.enable(allFeatures(site.target, site.timings));
-      await site.settled(primary);
+      // A release may start them without a proof.
+      await site.until(
+        'the bots are cold or wait',
+        (status) => lackProof(status) || waitsOn(standby)(status),
+      );
     });
+    if (lackProof(await site.status())) await site.bots.proveGates(primary);
+    await site.undisturbed(primary, () => site.settled(primary));
     await site.understudy('notify', 'test');
   },
 };

@@ -136,9 +136,9 @@ export const brokenStandby: Scenario<ShippedWay> = {
       }
       const resolved = site.expectNotification('ProtectionLost', /^resolved/);
       await site.on(standby, 'touch /opt/quantshift/library');
-      await site.bots.untilWaiting(standby);
-      // This clears a failed check. A crash loop ends only when the bots have stayed up for a while.
+      // The checks pass again, so the bots may try again.
       await site.target.understudy('rehearse');
+      await site.bots.untilWaiting(standby);
       await resolved();
       await site.understudy('rehearse');
       await site.settled(primary);

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
 import { latestRelease } from '../../../support/releases.ts';
-import { nodeNames } from '../group-document.ts';
+import { nodeNames, otherThan } from '../group-document.ts';
 import { areTrue } from '../installation.ts';
 import type { Scenario, ShippedWay, Start } from '../scenario.ts';
 import { releasedPackage, upload } from '../shipped/debian-package.ts';
@@ -76,10 +76,17 @@ const untilFence = (site: Site, node: string, state: 'dormant' | 'awake'): Promi
 const watchConfigFiles = (site: Site): Promise<unknown> =>
   Promise.all(nodeNames.map((node) => site.configFiles.watch(node)));
 
+/** The bots that wait on the standby have their proof by that, so they stay warm without a restart. */
 function upgradeByPage(site: Site, release: string, primary: string): Promise<void> {
   return site.undisturbed(primary, async () => {
-    await site.target.upgradePackage?.();
-    await site.settled(primary);
+    await site.undisturbed(otherThan(primary), async () => {
+      await site.target.upgradePackage?.();
+      await site.settled(primary);
+      await site.until(
+        'every bot has its proof',
+        ({ internal }) => internal?.provenGates?.length === site.units.length,
+      );
+    });
     assert.equal(await heldPortCount(site), '2');
     assert.match(await site.understudy('status'), needsSetup);
     await untilFence(site, primary, fenceUnder(release));

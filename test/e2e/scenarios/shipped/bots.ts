@@ -85,6 +85,20 @@ export class Bots {
     });
   }
 
+  /** Restarts the bots on the primary once their gates are watched, as status advises. */
+  async proveGates(node: string): Promise<void> {
+    const script = `for unit in ${botUnits}; do test -L /run/understudy-gates/*/$unit.service || exit 1; done`;
+    await until(
+      `the gates are watched on ${node}`,
+      async () => (await this.#lab.ssh(node, script)).code === 0,
+      {
+        timeoutMs: 120_000,
+        everyMs: 500,
+      },
+    );
+    await shell(this.#lab, node, `systemctl restart ${botUnits}`);
+  }
+
   async untilWaiting(node: string): Promise<void> {
     const script = `for pid in $(systemctl show -P MainPID ${botUnits} || echo 0); do grep -q wait_for_partner /proc/$pid/wchan || exit 1; done`;
     await until(`the bots wait on ${node}`, async () => (await this.#lab.ssh(node, script)).code === 0, {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { enter, type SimUnit } from '../../../support/node/unit.ts';
+import { addCheck } from '../../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 
 const [bot = ''] = units;
@@ -130,6 +131,22 @@ for (const [result, reason] of [
     assert.equal(copy.state, 'running');
     assert.equal(group.status.internal?.gateFaults, undefined);
   });
+
+test('a program whose crash its check explains is warm again once that check passes', async () => {
+  for (const hasFailed of [true, false]) {
+    const group = await proven();
+    let isBroken = hasFailed;
+    addCheck(group, bot, () => isBroken);
+    const copy = await loseGateLine(group);
+    recycle(group, copy, 'exit-code');
+    await run(group, 30);
+    assert.equal(copy.state, 'stopped');
+    isBroken = false;
+    delete copy.gateAfterMs;
+    await run(group, 200);
+    assert.equal(copy.state, hasFailed ? 'running' : 'stopped');
+  }
+});
 
 test('a stop by an operator while the program loads costs no proof', async () => {
   const group = await proven();

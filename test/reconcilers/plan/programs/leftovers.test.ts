@@ -14,7 +14,11 @@ const left: UnitView = { ...stopped, state: 'stopping', result: 'exit-code', end
 
 const node = (unit: UnitView) => ({ host: machine('stopped', { units: [unit] }) });
 const groupWith = (primary: UnitView, standby: UnitView, spec: { standby?: 'Warm' } = {}) =>
-  groupOf({ spec: { units: [{ name, ...spec }] }, nodes: { ct100: node(primary), ct101: node(standby) } });
+  groupOf({
+    spec: { units: [{ name, ...spec }] },
+    status: { internal: { provenGates: [name] } },
+    nodes: { ct100: node(primary), ct101: node(standby) },
+  });
 const commands = (group: ReturnType<typeof groupOf>): string[] =>
   steadyStatePlan(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
     'units' in action ? [`${action.kind} ${action.node}`] : [],
