@@ -86,8 +86,7 @@ reasons:
     remedy: Change the unit as the message says.
     repaired: { ground: reach }
   GateIgnored:
-    literal: true
-    meaning: A warm start was refused because the program ignored its gate before.
+    meaning: An older node script refused a warm start because the program ignored its gate before.
     remedy: See `IgnoresItsGate`.
     repaired:
       see: "`IgnoresItsGate`"

@@ -304,6 +304,7 @@ export const catalogue = {
   "not-connected": {"severity":"warning","setup":"warns","step":"If it must run exactly once, add it to spec.units."},
   "no-service": {"severity":"warning","setup":"warns","step":"If it must run exactly once, make it a service."},
   "outside-clients": {"severity":"warning","setup":"warns"},
+  "GateIgnored": {},
   "Converged": {},
   "PrimaryAlive": {},
   "AsRequested": {},

@@ -129,7 +129,9 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   };
 }
 
-/** Why a rollout could not load the programs on this node. It retries an earlier crash, and reports a new one itself. */
+/**
+ * Why a rollout could not load the programs on this node. It retries an earlier crash, and reports a new one itself.
+ */
 export function whyNoGate(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const isLeftToRollout = ({ name }: UnitView): boolean => {
     const fault = gateFaultFor(group.status, node.name, name);

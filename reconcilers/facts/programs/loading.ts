@@ -9,6 +9,7 @@ import { isHeld } from './held-units.ts';
 import { outdatedPrograms } from './outdated-code.ts';
 import { isLoaded, warmUnitsOf } from './rolling-out.ts';
 import { processSince } from './unit-exit.ts';
+import { isCrashLooping } from './unit-failures.ts';
 
 /** How long (s) a program may take to load, if its heartbeat options set none. */
 export const defaultStartupSeconds = 120;
@@ -38,7 +39,7 @@ export function loadingPrograms(group: GroupFacts, node: NodeFacts): string[] {
     if (unit?.gate === undefined || unit.gate === 'ignored' || unit.runsOnce || unit.notSetUp) return false;
     if (isLoaded(unit)) return outdatedPrograms(group, node).some((one) => one.unit === spec && !one.kept);
     if (!mayWarmUp(group.status, node.name, name) || unitFailures?.[name]?.at === group.now) return false;
-    if (warmUpError(group, node, unit) !== undefined) return false;
+    if (isCrashLooping(node, name) || warmUpError(group, node, unit) !== undefined) return false;
     // While the group is paused or has no controller, nothing starts it.
     if (isUnitDown(unit) && group.whyIdle !== undefined) return false;
     const run = unitRuns?.[name];
