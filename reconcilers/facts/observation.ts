@@ -307,6 +307,8 @@ export interface LeaseView {
    * them. Older scripts only set the write fence, and then such a replica keeps writes going.
    */
   readonly refusesAll?: boolean;
+  /** Whether the long lease of a primary without a standby is in force. Absent: the node script accepts none. */
+  readonly isLong?: boolean;
   /**
    * The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound.
    */

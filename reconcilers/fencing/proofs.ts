@@ -43,11 +43,12 @@ export function proofsElsewhere(
 /**
  * True after a long timeout with `fencing: BestEffort`. The operator has accepted that a program may then run twice.
  */
-function mayBeAssumedStopped({ memory }: NodeFacts, group: GroupFacts): boolean {
+function mayBeAssumedStopped({ memory, recorded }: NodeFacts, group: GroupFacts): boolean {
   const { fencing, unreachableAfterSeconds, leaseSeconds } = group.spec.failover;
   const since = memory.hostUnreachableSince;
   if (fencing === 'Required' || since === undefined) return false;
-  return observedMs(group, since) >= (unreachableAfterSeconds + leaseSeconds) * 1000;
+  const longestSeconds = Math.max(leaseSeconds, recorded?.lease?.seconds ?? 0);
+  return observedMs(group, since) >= (unreachableAfterSeconds + longestSeconds) * 1000;
 }
 
 /**

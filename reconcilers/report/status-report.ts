@@ -1,4 +1,3 @@
-import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Internal } from '../../crd/status/internal-status.ts';
 import {
   defaultReplicaPriority,
@@ -46,6 +45,7 @@ import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchdogStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
 import { hungUnitsStatus, unitExits, workingHeartbeats } from './hung-units.ts';
+import { leaseSecondsOnRecord } from './long-lease.ts';
 import { primaryObservation } from './primary-observation.ts';
 
 /** Builds the new status from the stored one and from this pass's facts, verdict and plan. */
@@ -185,18 +185,14 @@ function lagOf({ name, replica, recorded }: NodeFacts, primary: NodeFacts | unde
 
 /** The last report of the node's watchdog. While the host is unreachable, the lease's expiry is calculated from it. */
 function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
-  const { host, data, memory, recorded } = node;
+  const { host, data, recorded } = node;
   if (host.state !== 'answers') return recorded?.lease;
   const lease = effectiveLease(group, node);
   if (lease === undefined) return undefined;
   const { state, refusesAll, killAfterSeconds } = lease;
-  const leaseSeconds = leaseSecondsOf(group.spec);
-  const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
-  // If the spec has shortened the lease, keep the longer one on record until a probe has sent the new one to the node.
-  const announced = memory.leaseSent === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const runId = state === 'absent' ? undefined : (data?.runId ?? recorded?.lease?.runId);
   return withFields<NonNullable<NodeStatus['lease']>>(
-    { state, seconds: leaseSeconds > 0 ? announced : last },
+    { state, seconds: leaseSecondsOnRecord(group, node, lease) },
     { refusesAll: refusesAll || undefined, killAfterSeconds, runId },
   );
 }

@@ -5,7 +5,7 @@
 # can keep them from one probe to the next. Everything else is read for each probe.
 #
 # The reply's line on the lease is "lease STATE UNTIL TERMS ABILITY...", or "lease absent - -" without a
-# watchdog. For example: "lease armed 5120.25 TERMS wakes-fence refuses-all". UNTIL is an uptime in seconds,
+# watchdog. For example: "lease armed 5120.25 TERMS long=no refuses-all". UNTIL is an uptime in seconds,
 # and TERMS is the ID of the watchdog's options. deploy/node/README.md lists its files in $run.
 #
 # Reads: $root, $run, $lib, $conf (group.sh), $installed, $newline, $mark (the timestamp file of
@@ -16,7 +16,7 @@
 #   nth (systemd.sh)                              $word
 #   uptime_now, boot_here (clock.sh)              $up, $boot
 #   read_epoch (epochs.sh)                        $epoch_here
-#   renew, read_lease (lease.sh)                  $until
+#   take_renewal, read_lease                      $until
 #   find_address (address.sh)                     $address
 #   find_free_space (disk.sh)                     $free, $low_disk, $full_run
 #   find_data_space (disk.sh)                     $data_free
@@ -86,9 +86,10 @@ find_lasting_facts() { # REDISUNIT UNIT...
 }
 
 # Adds the probe's reply to $unsent, or exits with a verdict if an argument is invalid. FINDER is
-# find_lasting_facts or keep_lasting_facts, and gets the words. With --lease, it renews the lease if the
-# watchdog runs, the node has not rebooted, and the epoch is not stale.
-observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
+# find_lasting_facts or keep_lasting_facts, and gets the words. What follows --lease is for take_renewal
+# (lease.sh).
+observe() { # FINDER WORD... [--lease WORD...]
+  local is_renewed=no held_until=''
   local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
@@ -96,11 +97,8 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
     shift
   done
   if [ $# -gt 0 ]; then
-    [ $# = 4 ] || [ $# = 5 ] || bad 'a lease has three or four words'
-    need seconds "$2" 'the end of the lease'
-    need boot "$3" 'the boot id'
-    need number "$4" 'the epoch'
-    need seconds "${5-0}" 'the end of the hold on the write fence'
+    shift
+    take_renewal "$@"
   fi
   $finder
   read_epoch
@@ -113,10 +111,9 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
   [ -z "$by" ] || case " 0 $pids " in *" $word "*) ;; *) forget_stopped_redis && by='' ;; esac
   lease='absent - -'
   if [ $watches = yes ] && [ -r "$run/terms" ]; then
-    if [ "${1-}" = --lease ] && [ "$3" = "$boot" ] && [ "$4" -ge "$epoch_here" ]; then
-      renew "$2"
-      [ $# = 4 ] || hold_fence "$5"
-      note_promise "$watch_pid" "${5-}"
+    if [ $is_renewed = yes ]; then
+      [ -z "$held_until" ] || hold_fence "$held_until"
+      note_promise "$watch_pid" "$held_until"
       ! allowed redis-unit "${probed%% *}" || note redis-unit "${probed%% *}"
     else
       read_lease
@@ -129,7 +126,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
     [ ! -r "$run/state" ] || read -r watched <"$run/state" || :
     # Between the lease's end and the watch's next look nothing is ended yet.
     if is_before "$up" "$until"; then watched=armed; elif [ "${watched:-armed}" = armed ]; then watched=carrying-on; fi
-    lease="$watched $until $terms"
+    if has_long_lease; then lease="armed $until $terms long=yes"; else lease="$watched $until $terms long=no"; fi
     ! can_wake_fence "$watch_pid" || lease="$lease wakes-fence${stranded:+ stranded}"
     # The watchdog closes Redis, so no replica keeps this node taking writes once its lease is over.
     refusing_pid=none

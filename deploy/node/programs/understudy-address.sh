@@ -55,12 +55,13 @@ lease_left() {
   done
   echo $((${until%%.*} - ${up%%.*}))
 }
-# Whether the controller's renewal, or a replica's extension of it, still lasts. A host without a lease needs neither.
+# Whether the controller's renewal, its long lease or a replica's extension still lasts. A host without a lease needs none.
 has_lease() {
-  local left extended up
+  local left long extended up
   left=$(lease_left)
   [ "${left:-0}" -lt 0 ] || return 0
-  { read -r _ extended <"$run/extended" && read -r up _ <"/proc/uptime" && [ "$extended" -gt "${up%.*}${up#*.}" ]; } 2>/dev/null
+  { read -r long <"$run/long-lease" && read -r up _ <"/proc/uptime" && [ "$long" -gt "${up%.*}${up#*.}" ]; } 2>/dev/null ||
+    { read -r _ extended <"$run/extended" && read -r up _ <"/proc/uptime" && [ "$extended" -gt "${up%.*}${up#*.}" ]; } 2>/dev/null
 }
 # It is never the source of a connection that this host makes. Of a host that is frozen the kernel would go on answering for
 # it: so it takes the address away soon after the lease, unless that is renewed. The first one counts: a network may lack IPv6.

@@ -46,11 +46,15 @@ fence_self() { # KILL_AT UNIT...; KILL_AT in hundredths of a second
   log "Redis on port $redis_port could not be told to refuse writes: it is down, timed out or rejects the credentials. Retrying."
 }
 
-# The lease ends with the controller's renewal or a replica's extension, whichever is later.
+# The lease ends with the controller's renewal, its long lease or a replica's extension, whichever is last.
 find_end() { # $ends_at and $left, in hundredths of a second
+  local long_until
+  # In this order: a renewal is stored before it revokes the long lease.
+  read_long_lease
   read_lease
   hundredths "$until"
   ends_at=$((hundredths > extended_to ? hundredths : extended_to))
+  [ "$long_until" -le $ends_at ] || ends_at=$long_until
   time_until $ends_at
 }
 
