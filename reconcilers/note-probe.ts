@@ -48,6 +48,7 @@ import { confirmedNow } from './primary/absent-replica.ts';
 import { writeBlockNow } from './primary/blocked-writes.ts';
 import { closedAtNow, lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
+import { wantsLongLeaseNow } from './report/long-lease.ts';
 
 /**
  * Updates the planner's memory after a probe. Each helper named `…Now` returns the new value of a part of that memory.
@@ -147,6 +148,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     leaseSent: leaseSentNow(group, node),
+    wantsLongLease: wantsLongLeaseNow(group, node),
     mayLackWatchdog: mayLackWatchdogNow(node),
     hostHeardAt: evidence === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, evidence, begunAt),

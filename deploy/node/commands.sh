@@ -8,7 +8,7 @@ main() {
   if [ "$verb" = hello ]; then
     printf 'mode %s\n' "$mode"
     # An older controller passes over this line.
-    [ "$mode" = piped ] || printf 'serves looks\nserves orders\n'
+    [ "$mode" = piped ] || printf 'serves looks\nserves orders\nserves clock\n'
     finish 'done'
   fi
   enter_group "${1-}"
@@ -17,6 +17,12 @@ main() {
     observe)
       raise_priority
       observe find_lasting_facts "$@"
+      ;;
+    # A renewal names an uptime, so the controller needs one while systemd holds up the probes.
+    clock)
+      boot_here
+      uptime_now
+      printf 'clock %s %s\n' "$boot" "$up"
       ;;
     start | stop)
       [ $# -ge 2 ] || bad "$verb needs an epoch and units"

@@ -14,11 +14,38 @@ read_lease() {
   done
   is_seconds "$until" || until=0
 }
+
+# Takes the renewal that a probe carries, unless the node has rebooted or the epoch is stale. It comes before the probe's
+# questions to systemd, which answers none while it reloads. Sets $is_renewed, and $held_until, which may be empty.
+take_renewal() { # UNTIL BOOT EPOCH [FENCE_HELD_UNTIL] [--long SENT_AT LONG_UNTIL]
+  local end="${1-}" of_boot="${2-}" epoch="${3-}"
+  case $# in 3 | 4 | 6 | 7) ;; *) bad 'a lease has three or four words, and a long one three more' ;; esac
+  need seconds "$end" 'the end of the lease'
+  need boot "$of_boot" 'the boot id'
+  need number "$epoch" 'the epoch'
+  shift 3
+  if [ $# = 1 ] || [ $# = 4 ]; then
+    need seconds "$1" 'the end of the hold on the write fence'
+    held_until=$1
+    shift
+  fi
+  if [ $# = 3 ]; then
+    [ "$1" = --long ] || bad 'a long lease begins with --long'
+    need seconds "$2" 'the start of the long lease'
+    need seconds "$3" 'the end of the long lease'
+  fi
+  boot_here
+  read_epoch
+  [ -r "$run/terms" ] && [ "$of_boot" = "$boot" ] && [ "$epoch" -ge "$epoch_here" ] || return 0
+  is_renewed=yes
+  renew "$end"
+  if [ $# = 3 ]; then grant_long_lease "$2" "$3"; else revoke_long_lease "$end"; fi
+}
 renew() { # UNTIL
   read_lease
   is_before "$until" "$1" || return 0
   # The watchdog of an older script reads only once.
-  if [ "$mode $watch_is_old ${#until}" = "forced no ${#1}" ]; then
+  if [ "$mode ${watch_is_old-unknown} ${#until}" = "forced no ${#1}" ]; then
     echo "$1" 1<>"$run/lease"
   else
     store_lease "$1"
@@ -26,6 +53,36 @@ renew() { # UNTIL
 }
 # A full /run has no room for a new file, but the old one has its block.
 store_lease() { replace "$run/lease" "$1" || echo "$1" 1<>"$run/lease"; } # UNTIL
+
+# A primary that no standby could replace has a long lease beside its renewals (docs/design/fencing.md#without-a-standby).
+# $run/long-lease holds the uptime at which that ends or has ended, in hundredths of a second.
+read_long_lease() { # $long_until
+  { read -r long_until <"$run/long-lease"; } 2>/dev/null && is_number "$long_until" || long_until=0
+}
+# A fixed width lets it overwrite the file, so that no reader finds that empty.
+store_long_lease() { printf '%-19d\n' "$1" 2>/dev/null 1<>"$run/long-lease"; } # HUNDREDTHS
+has_long_lease() {
+  local long_until left
+  read_long_lease
+  time_until "$long_until"
+  [ $left -gt 0 ]
+}
+# A grant that was sent before the last revocation has been overtaken by it, and the controller may not wait for it.
+grant_long_lease() { # SENT_AT UNTIL
+  local long_until
+  read_long_lease
+  hundredths "$1"
+  [ "$hundredths" -ge "$long_until" ] || has_long_lease || return 0
+  hundredths "$2"
+  [ "$hundredths" -le "$long_until" ] || store_long_lease "$hundredths"
+}
+# Every renewal without a grant revokes, also that of a controller which knows no long leases. A late one must add no time.
+revoke_long_lease() { # END_OF_RENEWAL
+  uptime_now
+  if is_before "$up" "$1"; then hundredths "$up"; else hundredths "$1"; fi
+  store_long_lease "$hundredths"
+}
+end_long_lease() { ! has_long_lease || revoke_long_lease "$up"; }
 
 # The waker gets a SIGTERM however the watchdog ends, and a second to wake the fence. A command that hangs is killed then.
 # A shutdown or `systemctl rescue` does not stop it: the controller relies on the lease until the machine is off.
@@ -41,6 +98,8 @@ arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
   read_login
   need_jobs_recorded "$@"
   store_lease "$1" || unknown "cannot write to $run"
+  # The controller has not seen a long lease if no watchdog ran.
+  revoke_long_lease "$1"
   shift
   script=$installed
   if [ "$mode" = piped ]; then
@@ -96,6 +155,6 @@ disarm() {
   recall_jobs $units
   allow_restarts $units $jobs
   rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/client.pem" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended" "$run/learned"
-  rm -f "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
+  rm -f "$run/long-lease" "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
   rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests" "$run/stopped-at"
 }

@@ -49,7 +49,7 @@ end_when_silent() { # PARENT
 # without an answer, and the controller runs a command instead. Only an installed script does this: of one that is piped,
 # the whole text would stay in the list of processes, where pgrep -f finds every word of it.
 serve() {
-  local own_file statfs channel_mark="$root/run/understudy/.probed-$$"
+  local group='' own_file statfs channel_mark="$root/run/understudy/.probed-$$"
   raise_priority
   cd / || exit 1
   find_own_file
@@ -89,7 +89,7 @@ serve_lines() {
     is_number "$number" || break
     case $line in
       'observe '*) ! is_plain "$line" || { serve_probe "$number" $line </dev/null && continue; } || break ;;
-      'role-at-start '*) ;;
+      'role-at-start '* | 'clock '*) ;;
       'start '* | 'stop '* | 'begin-stop '* | 'start-redis '* | 'stop-redis '* | 'expect-address '* | 'allow-stop '*) ;;
       *) break ;;
     esac
@@ -103,6 +103,8 @@ serve_lines() {
 serve_probe() { # NUMBER observe GROUP WORD...
   local unsent="$protocol$newline" closing="end $1$newline"
   shift 2
+  # The renewal comes before the lasting facts, and needs the group's folders.
+  [ -n "$group" ] && [ "$group" = "${1-}" ] || enter_group "${1-}"
   observe keep_lasting_facts "$@"
   send_verdict 'done'
 }

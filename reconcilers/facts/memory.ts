@@ -410,6 +410,8 @@ interface FencingMemory {
   /** The length (s) of the lease that a probe last sent to its watchdog. */
   readonly leaseSent?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;
+  /** It is a primary that no standby could replace. It gets a long lease once status has that on record. */
+  readonly wantsLongLease?: true | undefined;
   /** When (ms) it was last without acknowledgements under a write fence. Once lifted, that stays off for a while. */
   readonly quietAt?: number | undefined;
   readonly replicaContact?: ReplicaContact | undefined;

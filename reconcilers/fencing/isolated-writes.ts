@@ -36,7 +36,7 @@ export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Stat
   primaryLastSeen?.refusesAlone === true &&
   nodes.every((node) => (node.name === currentPrimary ? node.reachable : !(node.reachable && node.inSync)));
 
-function hasAckingReplica(view: PrimaryView): boolean {
+export function hasAckingReplica(view: PrimaryView): boolean {
   const maxAckAgeSeconds = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
   return view.replicas.some(
     ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= maxAckAgeSeconds,

@@ -44,6 +44,8 @@ export interface LeaseOptions {
   readonly epoch: number;
   /** Tells the watchdog not to turn on a dormant write fence for `leaseTimes.fenceHoldMs`, even without a replica. */
   readonly holdsFence?: true;
+  /** Also grants a lease of `leaseTimes.longLeaseMs`. Any renewal without this revokes it. */
+  readonly isLong?: true;
 }
 
 /** Returns the lease options for each node whose lease the next probe renews. */
@@ -65,19 +67,28 @@ export function renewals(
     // A replaced primary's lease must run out, so that its watchdog closes that Redis even if the controller cannot.
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from
-    // that probe.
-    if (!needsRenewal || remembered.hostAnswers !== true) continue;
+    // that probe. A working primary is the exception: its host may only be waiting for systemd.
+    const isHeard = remembered.hostAnswers === true;
+    if (!needsRenewal || !(isHeard || (isWanted && isWorkingPrimary(status, name, remembered)))) continue;
     // Keep the write fence dormant while Redis answers the probes, so that losing the standby does not stop writes. Do
     // so too if Redis rejects connections: no promotion relies on its fence then, and nobody could lift it.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
+    // Every later controller waits for the length on record, so the record comes first.
+    const isOnRecord = isArmed && recordedLease.seconds * 1000 >= leaseTimes.longLeaseMs;
+    const isLong = isWanted && isOnRecord && remembered.wantsLongLease === true;
     optionsByNode.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
       epoch: epochOf(status),
-      ...(holdsFence && { holdsFence }),
+      ...(holdsFence && isHeard && { holdsFence }),
+      ...(isLong && { isLong }),
     });
   }
   return optionsByNode;
 }
+
+/** Whether the node is to stay the primary, and its Redis answered as one at the last probe. */
+const isWorkingPrimary = (status: Status, name: string, { previousView }: NodeMemory): boolean =>
+  (status.transition?.to ?? status.currentPrimary) === name && previousView?.role === 'primary';
 
 /** Whether a watchdog may be started: not in a paused group, nor beside Sentinel. A running one is still renewed. */
 const mayArmWatchdog = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
@@ -144,16 +155,26 @@ export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts):
   return hasRestarted || memory.mayLackWatchdog;
 }
 
-/** Returns the last renewal that an unreachable host may have received: that of the first probe it missed. */
-export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
-  return (
-    memory.lastRenewal ?? {
-      // If the host has not answered this process, another controller may have renewed up to the end of that probe.
-      at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
-      seconds: spec.failover.leaseSeconds,
-      killAfterSeconds: killAfterSecondsOf(spec.failover),
-    }
-  );
+/**
+ * Returns the last renewal that an unreachable host may have received: that of the first probe it missed or,
+ * for a working primary, that of this probe.
+ */
+export function lastRenewalNow(group: GroupFacts, { name, memory }: NodeFacts): LastRenewal {
+  const { spec, status, askedAt, now } = group;
+  const seconds = spec.failover.leaseSeconds;
+  const killAfterSeconds = killAfterSecondsOf(spec.failover);
+  const last = memory.lastRenewal ?? {
+    // If the host has not answered this process, another controller may have renewed up to the end of that probe.
+    at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
+    seconds,
+    killAfterSeconds,
+  };
+  if (!isWorkingPrimary(status, name, memory)) return last;
+  return {
+    at: Math.max(last.at, askedAt),
+    seconds: Math.max(last.seconds, seconds),
+    killAfterSeconds: Math.max(last.killAfterSeconds, killAfterSeconds),
+  };
 }
 
 /** The options to assume for an unreachable watchdog: those in status or of the last renewal, whichever are longer. */

@@ -17,6 +17,8 @@ export const leaseTimes = {
    * How far a replica extends a long lease. Also how long Redis may be left open after the controller last reached it.
    */
   heardMs: 7_000,
+  /** The lease of a primary that no standby could replace, unless the spec's is longer. */
+  longLeaseMs: 30_000,
   /** An older node script checks the lease only this often, so it may notice the expiry this late. */
   pollMs: 2_000,
   /** Units that have not stopped by then are killed, unless the spec says sooner. */

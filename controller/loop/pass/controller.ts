@@ -307,7 +307,9 @@ export class Controller {
     // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host answered the
     // previous probe too, and an election or a slow probe of an overloaded host may have used up most of that lease.
     const mustRenewLease = [...renewals(group.spec, status, memory).keys()].some(
-      (name) => nodeMemory(connected.memory, name).hostAnswers !== true,
+      (name) =>
+        nodeMemory(memory, name).hostAnswers === true &&
+        nodeMemory(connected.memory, name).hostAnswers !== true,
     );
     connected.status = status;
     connected.memory = memory;

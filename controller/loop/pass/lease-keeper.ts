@@ -18,8 +18,8 @@ export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
     // Omit `holdsFence`, which keeps the watchdog from activating the write fence: nothing probes Redis meanwhile.
-    const renew = async (name: string, { seconds, epoch }: LeaseOptions): Promise<void> => {
-      const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
+    const renew = async (name: string, { holdsFence: _holds, ...options }: LeaseOptions): Promise<void> => {
+      const view = await nodes.get(name)?.host?.observe(options);
       if (view?.state !== 'answers') due.delete(name);
       renewals.delete(name);
     };

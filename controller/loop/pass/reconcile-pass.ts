@@ -1,5 +1,5 @@
 import type { Action } from '../../../reconcilers/action.ts';
-import type { Memory } from '../../../reconcilers/facts/memory.ts';
+import { type Memory, nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
 import { epochOf, type Overrides, type Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
@@ -114,7 +114,7 @@ export async function reconcilePass(
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.
-  const kept = renewals(stored.group.spec, decision.status, decision.memory);
+  const kept = keptLeases(stored, decision);
   const backedOff = dependencies.failing?.backedOff(decision.actions, probedAt) ?? [];
   const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
   await renewBeforeStart(nodes, { leases: acceptedLeases(leases, observation), kept }, actions);
@@ -131,6 +131,18 @@ export async function reconcilePass(
     result: hasFailed ? 'failed' : acted ? 'acted' : 'idle',
     ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),
   };
+}
+
+/** The leases to renew while the actions run. The pass waits for these renewals, so an unreachable host gets none. */
+function keptLeases({ group, status }: StoredGroup, decision: Decision): ReadonlyMap<string, LeaseOptions> {
+  // The decision's status may not be stored yet, and only the stored one permits a long lease.
+  const permitted = renewals(group.spec, status, decision.memory);
+  const kept = new Map<string, LeaseOptions>();
+  for (const [name, { isLong, ...options }] of renewals(group.spec, decision.status, decision.memory)) {
+    if (nodeMemory(decision.memory, name).hostAnswers !== true) continue;
+    kept.set(name, isLong && permitted.get(name)?.isLong ? { ...options, isLong } : options);
+  }
+  return kept;
 }
 
 /** The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows. */

@@ -68,9 +68,14 @@ extend_lease() {
   local asked_at role offset id acknowledged has_stranger
   ask_offsets || return 1
   [ -n "$role" ] || by_waker ask_offsets
+  # The programs may restart on the node that this one now replicates from (resume.sh).
+  [ "$role" != slave ] || end_long_lease
   has_offsets || { [ -n "$role" ] || extend_by_peers; return 1; }
   [ "$acknowledged" != 0 ] || readmit_in_background
-  take_sample
+  take_sample || return 1
+  # The replica may be able to take over again, and its extension lasts as long as it is heard.
+  end_long_lease
+  return 0
 }
 
 # Sends INFO replication, and sets $asked_at and the variables of take_offset_line. $role is empty without a

@@ -89,6 +89,31 @@ onShells('the watch', (stage) => {
     assert.deepEqual(await configSets(), []);
   });
 
+  it('keeps the programs of a primary without a replica until its long lease ends', async () => {
+    await set('role:master\r\nconnected_slaves:0\r\n');
+    await stage().put(`${run}/long-lease`, '100500\n');
+    const seen = await runWatchdog(stage(), { end: 1007 });
+    assert.deepEqual(seen, ['1000.5 armed', '1002.5 carrying-on', '1006 expired']);
+    await ended();
+  });
+
+  it('ends a long lease when Redis has become a replica', async () => {
+    await set('role:slave\r\n', 'slave');
+    await stage().put(`${run}/long-lease`, '103000\n');
+    assert.deepEqual(await runWatchdog(stage()), ['1000.5 armed', '1003 expired']);
+    await ended();
+  });
+
+  it('ends a long lease when a replica extends the lease again', async () => {
+    await set(replica(acked));
+    await stage().put(`${run}/long-lease`, '103000\n');
+    await runWatchdog(stage(), {
+      after: { 100300: "printf 'role:master\\r\\n' >state/replication" },
+      end: 1012,
+    });
+    await ended();
+  });
+
   it('ends its units without a lease, and leaves writes to a controller that still asks its Redis', async () => {
     await set('role:master\r\nconnected_slaves:0\r\n');
     await stage().put(

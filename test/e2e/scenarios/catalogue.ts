@@ -22,6 +22,7 @@ import { lostStandby } from './cases/lost-standby.ts';
 import * as network from './cases/network.ts';
 import * as ordinary from './cases/ordinary-days.ts';
 import { outageAdvice, stoppedRedisAdvice } from './cases/outage-advice.ts';
+import { reloadsWithoutStandby } from './cases/overload.ts';
 import * as programs from './cases/programs.ts';
 import * as reboots from './cases/reboots.ts';
 import * as redis from './cases/redis.ts';
@@ -66,6 +67,7 @@ const eitherLeader = (
 /** Every case, in the order of play. The slow ones of the checkout come first, so that no lab is left running alone. */
 export const catalogue: readonly Row[] = [
   [controller.roughConditions, 'long'],
+  [reloadsWithoutStandby, 'long'],
   [network.brokenCommands('fail', 'exit 1'), 'long', gate],
   [network.brokenCommands('hang', 'trap "" TERM; exec /opt/sleep 60'), 'long'],
   [weakened.partitionAfterEachEvent, 'variant'],

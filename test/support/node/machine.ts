@@ -23,6 +23,8 @@ export interface Machine {
   readonly units: Map<string, SimUnit>;
   /** When its dead-man lease runs out; undefined while no watchdog runs there. */
   leaseUntil: number | undefined;
+  /** When the long lease of a primary without a standby ends, or was revoked. */
+  longLeaseUntil?: number;
   /** Counts only while there is a lease. */
   watchdog: WatchdogProcess;
   /** What its watchdog has stopped, after the renewal that lasted until `leaseUntil`. */

@@ -122,6 +122,10 @@ export function renew(machine: Machine, lease: LeaseOptions, at: { askedAt: numb
     machine.shutdown === undefined || (machine.outlastsShutdown && machine.leaving === undefined);
   if (machine.leaseUntil === undefined && !canArm) return;
   const forMs = lease.seconds * 1000;
+  const longUntil = machine.leaseUntil === undefined ? 0 : (machine.longLeaseUntil ?? 0);
+  if (!lease.isLong) machine.longLeaseUntil = Math.min(at.now, at.askedAt + forMs);
+  else if (at.now < longUntil || at.askedAt >= longUntil)
+    machine.longLeaseUntil = Math.max(longUntil, at.askedAt + leaseTimes.longLeaseMs);
   machine.leaseUntil = Math.max(machine.leaseUntil ?? 0, at.askedAt + forMs);
   machine.leaseSeconds = lease.seconds;
   machine.renewed = { at: at.now, forMs };
@@ -145,14 +149,16 @@ const knowsItsRole = ({ machine, server }: WatchdogNode): boolean =>
 export function leaseView(node: WatchdogNode): LeaseView {
   const { leaseUntil, killAfterSeconds, refusesAll } = node.machine;
   if (leaseUntil === undefined || !hasWatchdog(node)) return { state: 'absent' };
+  const isLong = node.now < (node.machine.longLeaseUntil ?? 0);
   const script = {
+    ...(node.machine.stopsRedis && { isLong }),
     ...(refusesAll && { refusesAll }),
     ...(hasWaker(node) && node.server.process === 'running' && { wakesFence: true }),
     ...(isStranded(node) && { isStranded: true }),
     ...(node.machine.stopsRedis && knowsItsRole(node) && { stopsRedis: true }),
     ...(killAfterSeconds !== undefined && { killAfterSeconds }),
   };
-  if (node.now < leaseUntil) return { state: 'armed', ...script };
+  if (node.now < leaseUntil || isLong) return { state: 'armed', ...script };
   return { state: isExtended(node) ? 'carryingOn' : 'expired', ...script };
 }
 
@@ -166,7 +172,10 @@ export function runWatchdog(node: WatchdogNode): void {
   else keepPromise(node);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchdogHaste);
   const isClosed = Number(server.config['min-replicas-to-write']) === watchdogFence;
-  machine.watchdog.hasExpired = now >= Math.max(leaseUntil, extendedUntil(node)) + graceMs;
+  if (admits(server) && server.role === 'replica' && now < (machine.longLeaseUntil ?? 0))
+    machine.longLeaseUntil = now;
+  const endsAt = Math.max(leaseUntil, machine.longLeaseUntil ?? 0, extendedUntil(node));
+  machine.watchdog.hasExpired = now >= endsAt + graceMs;
   if (machine.watchdog.hasExpired) fenceSelf(node);
   else if (isClosed && isExtended(node) && reachesRedis(node))
     server.config['min-replicas-to-write'] = fenceValues.fenced;

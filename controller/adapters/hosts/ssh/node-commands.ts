@@ -27,7 +27,7 @@ const minTimeShare = 0.25;
 /** The long-running form of an installed script. Its SSH channel stays open, and is called the serve channel below. */
 const serveCommand = 'understudy-node serve';
 /** The read-only verbs that `serveCommand` accepts. */
-const probeVerbs = ['observe', 'role-at-start'];
+const probeVerbs = ['observe', 'role-at-start', 'clock'];
 /** The verbs that the current `serveCommand` also accepts: those that clients and programs wait for. */
 const commandVerbs = [
   'start',
@@ -47,6 +47,7 @@ interface ScriptInfo {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
   readonly servesCommands: boolean;
+  readonly servesClock: boolean;
   /** True if the script speaks the previous protocol version: `node install` has not been run since the upgrade. */
   readonly isFormer: boolean;
   readonly foundAt: number;
@@ -137,7 +138,7 @@ export class NodeCommands {
       if (result?.kind === 'lost') this.#scriptInfos.delete(session);
       return result;
     }
-    if (!probeVerbs.includes(verb)) return undefined;
+    if (!probeVerbs.includes(verb) || (verb === 'clock' && !remote.servesClock)) return undefined;
     const ran = await session.ask(line, serveCommand, limitOf(session, deadline));
     if (ran === undefined)
       this.#scriptInfos.set(session, { ...remote, servesProbes: false, foundAt: performance.now() });
@@ -175,6 +176,7 @@ export class NodeCommands {
         mode: forced === undefined ? 'piped' : 'forced',
         servesProbes: forced?.includes('serves looks') === true,
         servesCommands: forced?.includes('serves orders') === true,
+        servesClock: forced?.includes('serves clock') === true,
         isFormer: forced !== undefined && ran.stdout.startsWith(`${previousGreeting}\n`),
         foundAt: performance.now(),
       };

@@ -47,6 +47,9 @@ export class NodeWitness {
   readonly #clock = new NodeClock();
   /** Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays that. */
   #wakesFence = false;
+  /** Whether the script accepts a long lease. A probe that times out does not change that. */
+  #takesLongLease = false;
+  #hasProbeFailed = false;
   /** Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
@@ -83,7 +86,10 @@ export class NodeWitness {
       requested === undefined || requested.seconds === 0 || options === undefined || !isEpoch(requested.epoch)
         ? undefined
         : { requested, askedAt, lease: options };
+    if (renewal !== undefined && this.#hasProbeFailed && !this.#clock.isFresh)
+      await this.#readClock(deadline);
     const first = await this.#observe(renewal, deadline);
+    this.#hasProbeFailed = 'state' in first;
     this.#onProbe('state' in first ? undefined : first.probe);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
@@ -125,6 +131,15 @@ export class NodeWitness {
     return time === undefined ? undefined : `${time.until}/${time.bootId}`;
   }
 
+  /** A renewal needs the node's uptime, which no probe brings while systemd does not answer. */
+  async #readClock(deadline: Deadline): Promise<void> {
+    const call = { verb: 'clock', args: [this.#options.group], limitSeconds: scriptSeconds };
+    const asked = await this.#commands.ask(call, deadline);
+    if ('state' in asked || asked.ran.kind === 'lost' || asked.reply.kind !== 'done') return;
+    const [, bootId, uptime] = /^clock ([\da-f-]+) (\d+\.\d+)$/.exec(asked.reply.value[0] ?? '') ?? [];
+    if (bootId !== undefined) this.#clock.note(bootId, Number(uptime), asked.ran);
+  }
+
   async #observe(
     renewal: Renewal | undefined,
     deadline: Deadline,
@@ -140,12 +155,15 @@ export class NodeWitness {
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
+    // The script may have been replaced with an older one.
+    if (reply.kind === 'refused') this.#takesLongLease = false;
     if (this.#refusedUnits.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
     const parsed = parseProbe(reply.value, names);
     if (parsed === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
     this.#clock.note(parsed.bootId, parsed.uptime, ran);
     this.#wakesFence = parsed.lease.wakesFence === true;
+    this.#takesLongLease = parsed.lease.isLong !== undefined;
     const all = units.map((name) => parsed.units.find((unit) => unit.name === name) ?? refusedView(name));
     this.#unitsNotSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
     const isCurrent = ['piped', this.#options.script.version].some((one) =>
@@ -162,7 +180,17 @@ export class NodeWitness {
     if (lease === undefined) return [];
     const holdsFence = requested.holdsFence === true && this.#wakesFence;
     const hold = holdsFence ? this.#clock.after(askedAt, leaseTimes.fenceHoldMs / 1000) : undefined;
-    return ['--lease', lease.until, lease.bootId, String(requested.epoch), ...(hold ? [hold.until] : [])];
+    const args = [
+      '--lease',
+      lease.until,
+      lease.bootId,
+      String(requested.epoch),
+      ...(hold ? [hold.until] : []),
+    ];
+    if (requested.isLong !== true || !this.#takesLongLease) return args;
+    const sentAt = this.#clock.after(askedAt, 0);
+    const end = this.#clock.after(askedAt, leaseTimes.longLeaseMs / 1000);
+    return sentAt && end ? [...args, '--long', sentAt.until, end.until] : args;
   }
 
   #deadline(): Deadline {
@@ -240,13 +268,17 @@ class NodeClock {
       this.#reading = { bootId, uptime, heardAt: trip.heardAt };
   }
 
+  get isFresh(): boolean {
+    return this.#reading !== undefined && performance.now() - this.#reading.heardAt <= maxReadingAgeMs;
+  }
+
   /**
    * Returns the node's uptime `seconds` after `from` (performance.now), or undefined without a fresh reading.
    * It errs on the early side, since it counts from when the reading was received, not from when it was taken.
    */
   after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
     const reading = this.#reading;
-    if (reading === undefined || performance.now() - reading.heardAt > maxReadingAgeMs) return undefined;
+    if (reading === undefined || !this.isFresh) return undefined;
     const until = reading.uptime + (from - reading.heardAt) / 1000 + seconds;
     return { until: (Math.floor(Math.max(until, 0) * 100) / 100).toFixed(2), bootId: reading.bootId };
   }

@@ -1,7 +1,6 @@
 /** The controller is cut off, killed or starved. */
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Reason } from '../../../../reconcilers/reasons.ts';
@@ -9,6 +8,7 @@ import type { LogLine } from '../../../support/controller/controller-log.ts';
 import { monotonicMs } from '../../lab/bot-log.ts';
 import { isInstalled } from '../../lab/command.ts';
 import { installPackages } from '../../lab/lab-needs.ts';
+import { underLoad } from '../busy-cores.ts';
 import { otherThan, redisUnit } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import { isMove, type Stage } from '../stage.ts';
@@ -141,13 +141,9 @@ export const roughConditions: Scenario = {
   run: async (stage) => {
     const sinceMs = monotonicMs();
     const mend = await stage.lab.losePackets(0.01);
-    // Each ends with this process, whose pipe it writes to.
-    const spin = 'while echo; do i=0; while [ $i -lt 100000 ]; do i=$((i + 1)); done; done';
-    const spinners = Array.from({ length: availableParallelism() }, () => spawn('sh', ['-c', spin]));
     try {
-      await restartControllers(stage);
+      await underLoad(availableParallelism(), () => restartControllers(stage));
     } finally {
-      for (const spinner of spinners) spinner.kill();
       await mend();
     }
     await stage.settled('ct100');
