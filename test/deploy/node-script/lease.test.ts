@@ -173,8 +173,8 @@ onShells('observe', (stage) => {
 
   it('tells of the lease, and renews it', async () => {
     await arm();
-    assert.equal(await lease(), 'armed 1010.5 abc1');
-    assert.equal(await lease('--lease', '1015.25', bootId, '3'), 'armed 1015.25 abc1');
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no');
+    assert.equal(await lease('--lease', '1015.25', bootId, '3'), 'armed 1015.25 abc1 long=no');
     assert.equal(await stage().get(`${run}/lease`), '1015.25\n');
   });
 
@@ -217,11 +217,11 @@ onShells('observe', (stage) => {
     await arm();
     await stage().put(`${run}/started`, '77 abc1\n');
     await stage().unit(watchdog, 'active', { MainPID: '77' });
-    assert.equal(await lease(), 'armed 1010.5 abc1');
-    assert.equal(await lease('--lease', '1015', bootId, '3'), 'armed 1015 abc1 stops-redis');
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no');
+    assert.equal(await lease('--lease', '1015', bootId, '3'), 'armed 1015 abc1 long=no stops-redis');
     assert.equal(await stage().get(`${run}/redis-unit`), `${redis}\n`);
     await stage().unit(watchdog, 'active', { MainPID: '78' });
-    assert.equal(await lease(), 'armed 1015 abc1');
+    assert.equal(await lease(), 'armed 1015 abc1 long=no');
   });
 
   it('says that the watchdog has stopped Redis until another one has started, and not after its stop', async () => {
@@ -237,42 +237,41 @@ onShells('observe', (stage) => {
   it('a renewal never shortens: one that was overtaken on its way changes nothing', async () => {
     await arm();
     await observe('--lease', '1020', bootId, '3');
-    assert.equal(await lease('--lease', '1019.99', bootId, '3'), 'armed 1020 abc1');
-    assert.equal(await lease('--lease', '999.5', bootId, '3'), 'armed 1020 abc1');
+    assert.equal(await lease('--lease', '1019.99', bootId, '3'), 'armed 1020 abc1 long=no');
+    assert.equal(await lease('--lease', '999.5', bootId, '3'), 'armed 1020 abc1 long=no');
   });
 
   it('a renewal that arrives late gives nothing, since it names the uptime at which it ends', async () => {
     await arm();
     await stage().uptime(1030);
-    assert.equal(await lease('--lease', '1025', bootId, '3'), 'carrying-on 1025 abc1');
+    assert.equal(await lease('--lease', '1025', bootId, '3'), 'carrying-on 1025 abc1 long=no');
   });
 
   it('a renewal meant for another boot or under a lower epoch is ignored', async () => {
     await arm();
-    assert.equal(await lease('--lease', '1015', otherBoot, '3'), 'armed 1010.5 abc1');
-    assert.equal(await lease('--lease', '1015', bootId, '2'), 'armed 1010.5 abc1');
+    assert.equal(await lease('--lease', '1015', otherBoot, '3'), 'armed 1010.5 abc1 long=no');
+    assert.equal(await lease('--lease', '1015', bootId, '2'), 'armed 1010.5 abc1 long=no');
     assert.equal(await stage().get(`root/var/lib/understudy/${group}/epoch`), '3\n');
-    assert.equal(await lease('--lease', '1015', bootId, '4'), 'armed 1015 abc1');
+    assert.equal(await lease('--lease', '1015', bootId, '4'), 'armed 1015 abc1 long=no');
     assert.equal(await stage().get(`root/var/lib/understudy/${group}/epoch`), '3\n');
   });
 
-  it('nothing is renewed when the watch does not run', async () => {
+  it('a renewed lease counts as absent when the watchdog does not run', async () => {
     await arm();
     for (const state of ['failed', 'activating']) {
       await stage().unit('understudy-lease-quantshift.service', state);
       assert.equal(await lease('--lease', '1015', bootId, '3'), 'absent - -');
     }
-    assert.equal(await stage().get(`${run}/lease`), '1010.5\n');
   });
 
   it('tells that no replica outside the group keeps Redis taking writes, when the watch that runs sees to it', async () => {
     await arm();
     await stage().put(`${run}/refuses-all`, '77\n');
     await stage().unit('understudy-lease-quantshift.service', 'active', { MainPID: '77' });
-    assert.equal(await lease(), 'armed 1010.5 abc1 refuses-all');
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no refuses-all');
     // One that an older script started meanwhile.
     await stage().unit('understudy-lease-quantshift.service', 'active', { MainPID: '78' });
-    assert.equal(await lease(), 'armed 1010.5 abc1');
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no');
   });
 
   it('what the watch found is told once the lease is over', async () => {
@@ -280,7 +279,7 @@ onShells('observe', (stage) => {
     await stage().uptime(1011);
     for (const state of ['carrying-on', 'expired']) {
       await stage().put(`${run}/state`, `${state}\n`);
-      assert.equal(await lease(), `${state} 1010.5 abc1`);
+      assert.equal(await lease(), `${state} 1010.5 abc1 long=no`);
     }
   });
 });

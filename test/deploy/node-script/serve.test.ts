@@ -70,10 +70,10 @@ onShells('the held channel', (stage) => {
     const args = [group, '1', '1010', bootId, 'ab', '3', '6379', '-', unit];
     await stage().forced(`understudy-node arm ${args.join(' ')}`, { stdin: '\n\n' });
     const renewed = await held.ask(`1 ${probe} --lease 1011 ${bootId} 1`);
-    assert.match(renewed, /^lease armed 1011 ab$/m);
+    assert.match(renewed, /^lease armed 1011 ab long=no$/m);
     await stage().forced(`understudy-node stop ${group} 2 ${unit}`);
-    assert.match(await held.ask(`2 ${probe} --lease 1012 ${bootId} 1`), /^lease armed 1011 ab$/m);
-    assert.match(await held.ask(`3 ${probe} --lease 1012 ${bootId} 2`), /^lease armed 1012 ab$/m);
+    assert.match(await held.ask(`2 ${probe} --lease 1012 ${bootId} 1`), /^lease armed 1011 ab long=no$/m);
+    assert.match(await held.ask(`3 ${probe} --lease 1012 ${bootId} 2`), /^lease armed 1012 ab long=no$/m);
   });
 
   it('has priority, like a probe of its own and the watchdog, but a copy has none', async (context) => {

@@ -62,12 +62,12 @@ onShells('probes at rest', (stage) => {
     for (const name of ['mv', 'stat', 'timeout']) await stage().command(name, '#!/bin/sh\nexit 1\n');
     await stage().put('root/proc/77/schedstat', '90000000 0 1\n');
     const reply = await probe(`--lease 1011.00 ${bootId} 1`);
-    assert.match(reply, /^cpu 9\nlease armed 1011.00 ab$/m);
+    assert.match(reply, /^cpu 9\nlease armed 1011.00 ab long=no$/m);
     assert.equal(await stage().get(`root/run/understudy/${group}/lease`), '1011.00\n');
     const { bavail, bsize } = await statfs(stage().root);
     assert.equal(Math.round(Number(/^disk (\d+)$/m.exec(reply)?.[1]) / (bavail * bsize)), 1);
     await stage().put(`root/run/understudy/${group}/epoch`, '2\n');
-    assert.match(await probe(`--lease 1012.00 ${bootId} 1`), /^lease armed 1011.00 ab$/m);
+    assert.match(await probe(`--lease 1012.00 ${bootId} 1`), /^lease armed 1011.00 ab long=no$/m);
     await held.close();
     assert.deepEqual(await readdir(path('root/run/understudy')), [group]);
   });

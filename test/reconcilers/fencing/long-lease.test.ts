@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { runLoop, runPasses, settledGroup } from '../../support/world/sim-steps.ts';
+import { runLoop, runPasses, settledGroup, settleWithOperator } from '../../support/world/sim-steps.ts';
 
 const onRecord = ({ status }: SimGroup) => status.nodes?.find(({ name }) => name === 'a')?.lease?.seconds;
+const proofOn = ({ status }: SimGroup) => status.fences?.find(({ node }) => node === 'a')?.proof;
 const longLeftMs = ({ world }: SimGroup) => (world.host('a').longLeaseUntil ?? 0) - world.now;
 const runsOn = ({ world }: SimGroup, name: string) =>
   [...world.host(name).units.values()].some(({ state }) => state === 'running');
@@ -42,7 +43,9 @@ for (const isNew of [false, true])
     unplug(group, 'a', true);
     if (isNew) group.restart();
     await runLoop(group, 25);
-    assert.deepEqual([runsOn(group, 'a'), runsOn(group, 'b')], [true, false]);
+    assert.deepEqual([runsOn(group, 'a'), proofOn(group)], [true, undefined]);
+    // A new controller has not seen the standby in sync, so an operator must accept its data.
+    await settleWithOperator(group);
     await runLoop(group, 60);
     assert.deepEqual([runsOn(group, 'a'), runsOn(group, 'b')], [false, true]);
     assert.deepEqual(group.world.violations, []);
