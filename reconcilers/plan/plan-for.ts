@@ -34,6 +34,7 @@ import { closeRivals } from './rival-primaries.ts';
 import { withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
 import { canLiftWait, liftWriteFence, openReplicas } from './settings/write-fence.ts';
+import { endStandbyScripts } from './standby-scripts.ts';
 import { steadyStatePlan } from './steady-state.ts';
 import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -47,6 +48,7 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const plan = withSafeResyncs(group, mainPlan(group, verdict, lift));
   const finalActions = [
     ...(isContested(group, verdict, plan) ? closeRivals(group, verdict.change?.to ?? verdict.current) : []),
+    ...endStandbyScripts(group, verdict),
     ...drillFault(group),
     ...switchOnWrongNodes(group),
     ...switchOnAfterDrill(group, plan.actions),

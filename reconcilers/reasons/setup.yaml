@@ -150,6 +150,11 @@ reasons:
       partly: applies `spec.redis.config` to every node
       left: other differences, where either node may be right
       ground: choice
+  TuningDiffers:
+    severity: info
+    meaning: The nodes differ in settings that affect only speed, memory use or logs, such as `io-threads`. The group stays healthy.
+    remedy: Nothing, if the difference is intended.
+    repaired: { ground: choice }
   SettingsNotCompared:
     meaning: A node is unreachable or no primary is known, so settings cannot be compared.
     remedy: See `Ready`.

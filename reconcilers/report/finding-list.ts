@@ -46,7 +46,7 @@ import { loginFindings } from './login-findings.ts';
 import { changeInProgress, pausedChange, whyNotAsRequested, withSubject } from './primary-as-requested.ts';
 import { withRoutineSteps } from './routine-findings.ts';
 import { scheduleWarnings, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
-import { settingsDifferences } from './settings-alike.ts';
+import { settingsDifferences, tuningDifferences } from './settings-alike.ts';
 import { unreadyStandbys } from './standby-findings.ts';
 import { unprovenGates } from './warm-findings.ts';
 
@@ -104,6 +104,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => outdatedScripts(group) },
   { find: ({ group }) => withheldSettings(group) },
   { find: ({ group }) => leftOverSettings(group) },
+  { find: ({ group, primary }) => tuningDifferences(group, primary) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },
   { find: ({ group }) => backedUpWrites(group) },

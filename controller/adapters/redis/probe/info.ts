@@ -95,6 +95,7 @@ export function parseInfo(text: string): Map<InfoField, string> {
 export type NonInfoFacts = Pick<
   RedisData,
   | 'config'
+  | 'allSettings'
   | 'users'
   | 'modules'
   | 'otherAgent'
