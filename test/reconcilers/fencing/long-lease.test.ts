@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { runLoop, runPasses, settledGroup, settleWithOperator } from '../../support/world/sim-steps.ts';
+import { runLoop, runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 
 const onRecord = ({ status }: SimGroup) => status.nodes?.find(({ name }) => name === 'a')?.lease?.seconds;
 const proofOn = ({ status }: SimGroup) => status.fences?.find(({ node }) => node === 'a')?.proof;
@@ -44,8 +44,8 @@ for (const isNew of [false, true])
     if (isNew) group.restart();
     await runLoop(group, 25);
     assert.deepEqual([runsOn(group, 'a'), proofOn(group)], [true, undefined]);
-    // A new controller has not seen the standby in sync, so an operator must accept its data.
-    await settleWithOperator(group);
+    // A new controller has not seen the standby in sync.
+    if (isNew) group.annotations = { 'understudy.dev/accept-data-of': `b@${group.status.epoch}` };
     await runLoop(group, 60);
     assert.deepEqual([runsOn(group, 'a'), runsOn(group, 'b')], [false, true]);
     assert.deepEqual(group.world.violations, []);
