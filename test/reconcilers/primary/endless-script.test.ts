@@ -4,16 +4,23 @@ import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { endProcess } from '../../support/node/server.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const notBusy: Outcome = { kind: 'refused', reason: 'CommandRefused', message: 'UNKILLABLE' };
 
-/** Probes a group whose primary, a, says BUSY for so long; gives what was done about it, second by second. */
-async function busyFor(seconds: number): Promise<{ at: number; kind: Action['kind'] }[]> {
+/** Probes a group in which one node says BUSY for so long; gives what was done about it, second by second. */
+async function busyFor(
+  seconds: number,
+  busy = 'a',
+  prepare?: (group: SimGroup) => unknown,
+): Promise<{ at: number; kind: Action['kind'] }[]> {
   const group = await settledGroup(['a', 'b']);
+  await prepare?.(group);
   const before = await group.situation();
   const nodes = before.observation.nodes.map((node) =>
-    node.name === 'a' ? { ...node, redis: { state: 'busy' as const } } : node,
+    node.name === busy ? { ...node, redis: { state: 'busy' as const } } : node,
   );
   const acted: { at: number; kind: Action['kind'] }[] = [];
   let seen: Situation = { ...before, observation: { nodes } };
@@ -33,4 +40,24 @@ test('a script that keeps the primary busy is ended after half of blockedAfterSe
   const [first] = acted.filter(({ kind }) => kind !== 'record' && kind !== 'applyConfig');
   assert.deepEqual(first, { at: 15, kind: 'endScript' });
   assert.equal(acted.find(({ kind }) => kind === 'fence')?.at, 16);
+});
+
+const endOnStandby = async (prepare?: (group: SimGroup) => unknown) =>
+  (await busyFor(20, 'b', prepare)).find(({ kind }) => kind === 'endScript')?.at;
+
+test('a script that blocks the standby is ended after the same time', async () => {
+  assert.equal(await endOnStandby(), 15);
+});
+
+test('a script that blocks the standby is ended at once if the primary has crashed', async () => {
+  assert.equal(await endOnStandby(({ world }) => endProcess(world.get('a'), 'crashed', world.now)), 0);
+});
+
+test('a standby keeps its script if the group is paused, or it is never promoted', async () => {
+  assert.equal(await endOnStandby((group) => group.edit({ paused: true })), undefined);
+  const neverPromote = (group: SimGroup) => {
+    group.world.get('b').config['replica-priority'] = '0';
+    return group.settle(20);
+  };
+  assert.equal(await endOnStandby(neverPromote), undefined);
 });
