@@ -131,6 +131,7 @@ export const catalogue = {
   "BackupsOnLeader": {"step":"Back up over SSH or to S3."},
   "ControllerBesideStandby": {"step":"Move the controller to a third machine."},
   "SettingsDiffer": {"title":"The nodes are configured differently","advice":"judgement","configFault":true},
+  "TuningDiffers": {"severity":"info","step":"Nothing, if the difference is intended."},
   "SettingsNotCompared": {},
   "DrillFailed": {"advice":"safe"},
   "DrillOverdue": {"advice":"safe"},

@@ -2,12 +2,10 @@ import { forCount } from '../../crd/plural.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { excerpt, firstFew } from '../facts/outside-text.ts';
+import { firstFew } from '../facts/outside-text.ts';
 import { missingModules, releaseOf } from '../facts/replication/server-abilities.ts';
-import { worded } from '../facts/wording.ts';
-import { comparedSettings } from '../plan/settings/redis-config.ts';
-import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { type Finding, Reason } from '../reasons.ts';
+import { configDifferences, tuningDifference } from './config-differences.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
 import { userDifferences } from './user-differences.ts';
 
@@ -15,18 +13,12 @@ type Difference = Omit<Finding, 'reason'>;
 
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
-/**
- * Name, Redis state and facts of the primary (`primary`, `wanted`, `from`) and a standby (`node`, `shown`, `other`).
- */
+/** Name and Redis state of the primary (`primary`, `wanted`) and of a standby (`node`, `shown`). */
 interface NodePair {
-  readonly group: GroupFacts;
-  readonly spec: GroupFacts['spec'];
   readonly primary: string;
   readonly node: string;
   readonly wanted: ServerView;
   readonly shown: ServerView;
-  readonly from: NodeFacts;
-  readonly other: NodeFacts;
 }
 
 /** Reports where a standby differs from the primary, `from`: in version, modules, config, ACL users or files. */
@@ -39,11 +31,11 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   const differences = othersThan(nodes, from).flatMap((other) => {
     const { name: node, data: shown } = other;
     if (shown === undefined) return [];
-    const pair = { group, spec, primary, node, wanted, shown, from, other };
+    const pair = { primary, node, wanted, shown };
     return [
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
-      ...configDifferences(pair),
+      ...configDifferences({ group, from, other }),
       ...userDifferences({ spec, primary: from, standby: other }),
     ];
   });
@@ -117,50 +109,8 @@ function lackingModules(node: string, modules: readonly string[]): Difference[] 
   ];
 }
 
-/** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */
-function configDifferences(pair: NodePair): Difference[] {
-  const { spec, primary, node, wanted, shown } = pair;
-  return comparedSettings.flatMap((name) => {
-    const [one, other] = [wanted.config[name], shown.config[name]];
-    if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
-      return [];
-    // Do not simply suggest the primary's value: the primary may just have moved to the node that lacks the setting.
-    const step = howToAlign(pair, name, saferValue(name, one, other));
-    const fact = `${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}.`;
-    return worded({ subject: `${node}/${name}`, fact, step });
-  });
+/** Notes the settings that differ without harm. They keep no condition from being True. */
+export function tuningDifferences(group: GroupFacts, from: NodeFacts | undefined): Finding[] {
+  if (from === undefined) return [];
+  return othersThan(group.nodes, from).flatMap((other) => tuningDifference({ group, from, other }));
 }
-
-function howToAlign({ group, from, other }: NodePair, name: string, value: string | undefined): string {
-  const choose = `To choose, set spec.redis.config.${name}.`;
-  // A value that the message has shortened cannot be pasted.
-  if (value === undefined || excerpt(value) !== value)
-    return `Either may be the one that your programs need. ${choose}`;
-  const lacking = from.data?.config[name] === value ? other : from;
-  if (name === 'databases')
-    return `Set it to ${value} in the redis.conf of ${lacking.name}, and restart Redis while that node is a standby.`;
-  const cost = presentCost(group, name, value);
-  if (cost !== undefined) return `${cost} Fix that first.`;
-  const proviso =
-    name === 'maxmemory' ? 'If each machine has the memory' : 'To use the value that takes nothing away';
-  return `${proviso}, ${specEdit(name, value)}.`;
-}
-
-/** Splits a value of `notify-keyspace-events` into flags, and expands the alias `A`. */
-const flagsOf = (value: string): string[] => [...value.replace('A', 'Ag$lshzxetd')];
-
-/**
- * Returns the value that loses no keys, events, connections or persistence, or undefined if the operator must choose.
- */
-function saferValue(name: string, one: string, other: string): string | undefined {
-  const both = [one, other];
-  // Without a limit, a cache grows until the kernel kills it.
-  if (name === 'maxmemory-policy' || (name === 'maxmemory' && both.includes('0'))) return undefined;
-  if (name === 'appendonly') return 'yes';
-  if (name === 'save') return both.includes('') ? one + other : undefined;
-  if (name !== 'notify-keyspace-events') return String(Math.max(...both.map(Number)));
-  const all = [...new Set(one + other)];
-  return both.find((value) => all.every((flag) => flagsOf(value).includes(flag))) ?? all.join('');
-}
-
-const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? excerpt(value) : `"${excerpt(value)}"`);

@@ -20,7 +20,7 @@ import { forcedSettings, imposedSettings, lastingValues } from './imposed-settin
 import { mayUpdateLogin } from './password-rotation.ts';
 import { canBeReplaced, dormancyChange, wantedFence } from './write-fence.ts';
 
-/** Settings that change what clients see, or what survives a crash, when another node becomes the primary. */
+/** The compared settings that every full probe reads. The others are read less often, as `allSettings`. */
 export const comparedSettings: readonly string[] = [
   'maxmemory',
   'maxmemory-policy',

@@ -28,7 +28,7 @@ test('each difference between the nodes is named with the step that helps, and R
   assert.equal(found(status)?.status, 'False');
   const message = found(status)?.message ?? '';
   for (const text of [
-    'maxmemory is 50 on b and 100 on a. If each machine has the memory, set spec.redis.config.maxmemory to 100.\n',
+    'maxmemory is 50 on b and 100 on a. If each machine has the memory, set spec.redis.config.maxmemory to 100.',
     'set spec.redis.config.save to "3600 1 300 100".',
     'databases is 4 on b and 16 on a. Set it to 16 in the redis.conf of b',
     '2 ACL users differ between a and b. Rules or passwords differ for bot. b lacks web.',

@@ -6,6 +6,7 @@ import { listUsers } from '../guard/guard-state.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
+import { AllSettings } from './all-settings.ts';
 import { briefQuestion, briefView, type FullProbe } from './brief-probe.ts';
 import { CommandTrial } from './command-trial.ts';
 import { clockIn, modulesIn, type NonInfoFacts, parseInfo, viewOfInfo } from './info.ts';
@@ -53,6 +54,7 @@ const countQuestion: Command = ['command', 'COUNT'];
 /** Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the node. */
 const optionalCommands: ReadonlySet<Command> = new Set([
   UserList.question,
+  AllSettings.question,
   countQuestion,
   ...CommandTrial.questions,
   ...GuardProbe.questions,
@@ -87,6 +89,7 @@ export class ServerProbe {
   readonly #separate: readonly Command[];
   readonly #combined: readonly Command[];
   readonly #users = new UserList();
+  readonly #allSettings = new AllSettings();
   /** Tests whether Redis would accept the commands of a failover. */
   readonly #trial = new CommandTrial();
   readonly #stopSign = new StopSign();
@@ -133,6 +136,7 @@ export class ServerProbe {
     const isBrief = mayRecall && !this.#isLinkDown && this.#lastFull?.connection === connection;
     if (isBrief) return optional.length === 0 ? briefOnly : [...optional, briefQuestion];
     this.#askedAt = steadyTime();
+    if (this.#allSettings.isDue(connection)) optional.push(AllSettings.question);
     const guard = this.#guard?.commands(connection) ?? [];
     return [...optional, ...guard, ...(this.#combinesOn === connection ? this.#combined : this.#separate)];
   }
@@ -167,6 +171,8 @@ export class ServerProbe {
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
     const users = answerTo(UserList.question) ?? answerTo(listUsers);
     if (users !== undefined) this.#users.take(users);
+    const settings = answerTo(AllSettings.question);
+    if (settings !== undefined) this.#allSettings.take(connection, settings);
     const trials = CommandTrial.questions.map(answerTo);
     if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
     const count = answerTo(countQuestion);
@@ -207,6 +213,7 @@ export class ServerProbe {
       ...(shown.get('repl-diskless-sync') === 'no' && { syncsViaDisk: true }),
       ...(shown.get(dualChannel) === 'yes' && { usesDualChannel: true }),
       config,
+      ...(this.#allSettings.known && { allSettings: this.#allSettings.known }),
       ...modulesIn(textOf(info)),
       ...clockIn(fields, this.#askedAt, steadyTime()),
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
