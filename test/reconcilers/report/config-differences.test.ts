@@ -25,7 +25,9 @@ async function compared(a: Settings, b: Settings, { version = 'Redis 7.0.15', ac
   }).status;
   return {
     findings: findings.filter(({ reason }) => reason === 'SettingsDiffer' || reason === 'TuningDiffers'),
-    unmet: conditions.filter(({ type, status }) => type !== 'Paused' && status !== 'True').map(({ type }) => type),
+    unmet: conditions
+      .filter(({ type, status }) => type !== 'Paused' && status !== 'True')
+      .map(({ type }) => type),
   };
 }
 
