@@ -110,7 +110,9 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   readonly configFile?: string;
   /** Current values of the settings that the controller asked for. */
   readonly config: Readonly<Record<string, string>>;
-  /** Every setting that is compared between the nodes (setting-kinds.ts). It may be some seconds older than `config`. */
+  /**
+   * Every setting that is compared between the nodes (setting-kinds.ts). It may be some seconds older than `config`.
+   */
   readonly allSettings?: Readonly<Record<string, string>>;
   /**
    * Whether `masterauth` and `masteruser` match the group's. undefined: the group has no password, or it does not say.
