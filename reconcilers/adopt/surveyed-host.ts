@@ -51,6 +51,8 @@ export interface SurveyedRedis extends ConfigState {
 export interface SurveyedUnit {
   readonly isThere: boolean;
   readonly isActive: boolean;
+  /** It has failed, waits for a restart or is still starting. */
+  readonly isUnsteady?: boolean;
   readonly startsAtBoot: boolean;
 }
 
@@ -73,6 +75,8 @@ export interface SurveyedHost {
   readonly agents: readonly string[];
   readonly programs: readonly SurveyedProgram[];
   readonly units: Readonly<Record<string, SurveyedUnit>>;
+  /** The units that the operator has named as programs. */
+  readonly named?: readonly string[] | undefined;
   /** The timer that starts a service, by the name of the service. */
   readonly timers?: Readonly<Record<string, string>>;
   /** Hosts whose Redis it cannot connect to. */

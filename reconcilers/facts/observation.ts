@@ -79,6 +79,8 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   readonly uncountedMemoryBytes?: number;
   /** Commands that it has refused with OOM since its start. */
   readonly oomErrors?: number;
+  /** Writes that it has refused with READONLY since its start, unless there were none. */
+  readonly readOnlyErrors?: number;
   /** Client connections, without replicas. */
   readonly clients?: number;
   /** How far (s) its clock is ahead of the controller's, unless that rounds to 0. Compare only two of these. */
@@ -562,6 +564,10 @@ export interface Observation {
   readonly fences?: Readonly<Record<string, FenceAnswer>>;
   /** By node, for those that answer but accept no new login. */
   readonly failedLogins?: Readonly<Record<string, FailedLogins>>;
+  /** The services that write to Redis and are not in the spec. `nodes` is empty if only an earlier controller saw it. */
+  readonly unlistedWriters?: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
+  /** The replicas that a client keeps writing to. */
+  readonly writtenReplicas?: readonly string[];
   readonly drillDue?: LastDue;
   readonly drillProbe?: DrillProbe;
   readonly restoreJob?: RestoreJob;

@@ -28,6 +28,7 @@ import { criticalGraceMs, type Found, isLatent, type Pass, severityOf } from '..
 import { scriptFindings } from '../findings/script-writes.ts';
 import { setbackFindings } from '../findings/setbacks.ts';
 import { pendingSetting, withheldSettings } from '../findings/settings.ts';
+import { strayWriters } from '../findings/stray-writers.ts';
 
 import { unitFault, unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
@@ -100,6 +101,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => fenceFindings(group) },
   { find: ({ group }) => membershipFindings(group) },
   { find: podFindings },
+  { find: ({ group }) => strayWriters(group) },
   { find: ({ group }) => unguardedUnits(group) },
   { find: ({ group }) => outdatedScripts(group) },
   { find: ({ group }) => withheldSettings(group) },

@@ -32,6 +32,8 @@ export interface SurveyOptions extends TlsFiles {
   readonly port?: number | undefined;
   /** Default: the password in each machine's Redis config. */
   readonly password?: string | undefined;
+  /** Units that count as programs, whether or not they use Redis now. */
+  readonly named?: readonly string[] | undefined;
 }
 
 const limitSeconds = 30;
@@ -125,15 +127,8 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   if (duplicate !== undefined)
     throw new UnderstudyError('BadUsage', `${duplicate} is named twice: each node needs a name of its own.`);
   const ports = [...new Set(baseHosts.flatMap(({ redis }) => redis?.port ?? []))].map(String);
-  const extendHosts = (
-    hosts: readonly SurveyedHost[],
-    more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
-  ) =>
-    Promise.all(
-      hosts.map(async (host, at) => ({ ...host, ...(await more(inspection.places[at] ?? '', host)) })),
-    );
   const usesTls = hasTlsFiles(inspection) || baseHosts.some(speaksTls);
-  const withPrograms = await extendHosts(baseHosts, async (place, host) => {
+  const withPrograms = await extendHosts(inspection, baseHosts, async (place, host) => {
     const peers = new Map(
       baseHosts.flatMap((other) =>
         other === host || other.redis === undefined
@@ -148,18 +143,64 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
     ]);
     return {
       ...(usesTls && (await tryTls(host, await nameOf(host, place), tls))),
+      named: inspection.named,
       cutOffFrom: cutOffFrom(exam.lines, peers),
       programs: connectedPrograms(programs.lines).filter(({ own }) => !isSentinelLink(own, host, baseHosts)),
     };
   });
-  const services = programsOf(withPrograms);
-  if (services.length === 0) return withPrograms;
-  const withTimers = await extendHosts(withPrograms, async (place) => ({
+  return withUnits(inspection, script, withPrograms);
+}
+
+/** Inspects only the named units and those that start after Redis, on the hosts of an existing group. Changes nothing. */
+export async function surveyUnits(
+  inspection: SurveyOptions,
+  nodes: readonly {
+    readonly name: string;
+    readonly redis: { readonly host: string; readonly port: number };
+  }[],
+): Promise<readonly SurveyedHost[]> {
+  const hosts = nodes.map(async ({ name, redis: { host: address, port } }, at): Promise<SurveyedHost> => {
+    const redis = redisOf(
+      await askSurvey(inspection, at, redisCall({ ...inspection, port }, newSalt())),
+      port,
+    );
+    const { named } = inspection;
+    return {
+      name,
+      address,
+      ports: [port],
+      redis,
+      named,
+      agents: [],
+      programs: [],
+      units: {},
+      cutOffFrom: [],
+    };
+  });
+  return withUnits(inspection, await surveyScript(), await Promise.all(hosts));
+}
+
+const extendHosts = (
+  { places }: SurveyOptions,
+  hosts: readonly SurveyedHost[],
+  more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
+): Promise<SurveyedHost[]> =>
+  Promise.all(hosts.map(async (host, at) => ({ ...host, ...(await more(places[at] ?? '', host)) })));
+
+/** Adds the timers and the state of the programs that the hosts show. */
+async function withUnits(
+  inspection: SurveyOptions,
+  script: NodeScript,
+  hosts: readonly SurveyedHost[],
+): Promise<readonly SurveyedHost[]> {
+  const services = programsOf(hosts);
+  if (services.length === 0) return hosts;
+  const withTimers = await extendHosts(inspection, hosts, async (place) => ({
     timers: (await ask(inspection, place, script, { verb: 'timers', args: services })).named('timer'),
   }));
   const units = programsOf(withTimers);
   if (units.length === 0) return withTimers;
-  return extendHosts(withTimers, async (place) => ({
+  return extendHosts(inspection, withTimers, async (place) => ({
     units: unitsOf(await ask(inspection, place, script, { verb: 'units', args: units })),
   }));
 }
@@ -260,7 +301,12 @@ const unitsOf = (output: ScriptOutput): Readonly<Record<string, SurveyedUnit>> =
       const [load, active, atBoot] = states.split(' ');
       return [
         unit,
-        { isThere: load === 'loaded', isActive: active === 'active', startsAtBoot: atBoot === 'enabled' },
+        {
+          isThere: load === 'loaded',
+          isActive: active === 'active',
+          isUnsteady: active === 'activating' || active === 'failed',
+          startsAtBoot: atBoot === 'enabled',
+        },
       ];
     }),
   );
