@@ -52,6 +52,18 @@ export interface SnapshotRequest {
   readonly signal: AbortSignal;
 }
 
+/** A client in a server's CLIENT LIST. */
+export interface ClientConnection {
+  readonly id: number;
+  /** host:port, as the server sees it. */
+  readonly address: string;
+  readonly host: string;
+  /** It comes from the server's own machine. */
+  readonly isLocal: boolean;
+  /** What its last command was. */
+  readonly use: 'write' | 'transaction' | 'other';
+}
+
 /** The connections to a node: its Redis and, if the spec gives a way to the machine, its host. */
 export interface GroupNode {
   readonly name: string;
@@ -64,6 +76,8 @@ export interface GroupNode {
   readonly isDnsUnreachable?: () => boolean;
   /** A client like those of the group's programs. Absent: this kind of node has none. */
   readonly client?: () => ClientPort;
+  /** The clients of its Redis, without Understudy's own. undefined: Redis did not list them. Never rejects. */
+  readonly connections?: () => Promise<readonly ClientConnection[] | undefined>;
   /** A client for an operator's commands on single keys. */
   readonly direct?: (login?: OtherLogin) => DirectClient;
   /** Connects a pipeline for reading or writing many keys. */

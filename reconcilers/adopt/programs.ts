@@ -9,6 +9,17 @@ const isRedisOrUnderstudy = (unit: string, hosts: readonly SurveyedHost[]): bool
 const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   /^(redis|valkey|keydb)-sentinel[@.]/.test(unit) || hosts.some(({ sentinels }) => sentinels?.includes(unit));
 
+/** Services that run or relay the commands of others, and those that only monitor Redis. */
+const noPrograms: readonly RegExp[] = [
+  /^understudy/,
+  /^(sshd?|dropbear|(console-|container-|serial-)?getty|qemu-guest-agent|crond?|atd)[@.]|^run-[pru][\da-f]+[-.]/,
+  /^(haproxy|stunnel4?|nginx|envoy|nutcracker|docker|containerd|podman)[@.]/,
+  /(redis|valkey)[-_]exporter|^(telegraf|netdata|collectd|datadog-agent|zabbix-agent2?|metricbeat)[@.]/,
+];
+
+/** True for a service that nobody needs to be asked about, although it may be connected to Redis. */
+export const isNoProgram = (unit: string): boolean => noPrograms.some((pattern) => pattern.test(unit));
+
 /** True if the connection from `own` (IP:port) on `host` belongs to a Sentinel, with or without a unit. */
 export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly SurveyedHost[]): boolean =>
   (isLocal(own) ? [host] : hosts).some(({ redis }) => redis?.sentinelLinks?.includes(own));
@@ -38,11 +49,13 @@ export interface FoundProgram {
   readonly missingOn: readonly SurveyedHost[];
   /** The Redis addresses that it is connected to. undefined: it is not connected now, but starts after Redis. */
   readonly peers: readonly string[] | undefined;
+  /** The operator has named it as a program. */
+  readonly isNamed: boolean;
 }
 
 /**
- * Lists the services that connect to Redis, start after it or run a tied container, sorted by name. A timer's
- * job is listed as the timer.
+ * Lists the services that connect to Redis, start after it, run a tied container or were named, sorted by name. A
+ * timer's job is listed as the timer.
  */
 export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundProgram[] {
   const timerOrService = (service: string): string =>
@@ -56,7 +69,8 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
   const startedAfterRedis = hosts.flatMap(({ redis }) => redis?.after ?? []).map(timerOrService);
   // The slice is there for Understudy alone, and the connections of a container behind a bridge are hidden.
   const tied = hosts.flatMap(({ redis }) => redis?.tied ?? []).map(timerOrService);
-  const names = [...new Set([...connected.map(({ unit }) => unit), ...startedAfterRedis, ...tied])]
+  const named = hosts.flatMap((host) => host.named ?? []).map(timerOrService);
+  const names = [...new Set([...connected.map(({ unit }) => unit), ...startedAfterRedis, ...tied, ...named])]
     .filter((unit) => !isRedisOrUnderstudy(unit, hosts) && !isSentinel(unit, hosts))
     .sort();
   const connections = Map.groupBy(connected, ({ unit }) => unit);
@@ -65,8 +79,31 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
     on: hosts.filter(({ units }) => units[unit]?.isActive === true),
     missingOn: hosts.filter(({ units }) => units[unit]?.isThere !== true),
     peers: connections.get(unit)?.map(({ peer }) => peer) ?? (tied.includes(unit) ? [] : undefined),
+    isNamed: named.includes(unit),
   }));
 }
 
-/** True if the program is connected to Redis and runs on at most one host, so that it may have to run exactly once. */
-export const isSingleton = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;
+/** True if the program goes into `spec.units`: it was named, or is connected to Redis and runs on at most one host. */
+export const isSingleton = ({ on, peers, isNamed }: FoundProgram): boolean =>
+  isNamed || (peers !== undefined && on.length <= 1);
+
+/** Says how a unit is in use, as in "runs on a and b". undefined: it is stopped and disabled on every host. */
+export function usageOf(unit: string, hosts: readonly SurveyedHost[]): string | undefined {
+  for (const [state, text] of usages) {
+    const names = hosts.filter(({ units }) => units[unit]?.[state] === true).map(({ name }) => name);
+    if (names.length > 0) return `${text} ${names.join(' and ')}`;
+  }
+  return undefined;
+}
+
+const usages = [
+  ['isActive', 'runs on'],
+  ['isUnsteady', 'is failing or still starting on'],
+  ['startsAtBoot', 'starts at boot on'],
+] as const;
+
+/** The units in use of which only the operator knows whether they must run exactly once. */
+export const doubtfulPrograms = (hosts: readonly SurveyedHost[]): readonly FoundProgram[] =>
+  foundPrograms(hosts).filter(
+    (one) => !isSingleton(one) && !isNoProgram(one.unit) && usageOf(one.unit, hosts) !== undefined,
+  );

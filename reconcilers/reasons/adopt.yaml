@@ -119,8 +119,8 @@ reasons:
   not-connected:
     severity: warning
     setup: warns
-    meaning: A program or a timer's job starts after Redis, but is not connected to it now.
-    remedy: If it must run exactly once, add it to `spec.units`.
+    meaning: A program or a timer's job starts after Redis, but is not connected to it now, perhaps because it keeps crashing.
+    remedy: If it must run exactly once, add it to `spec.units`, or name it with `setup --unit UNIT`.
     repaired: { ground: reach }
   no-service:
     severity: warning

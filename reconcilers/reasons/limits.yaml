@@ -102,6 +102,23 @@ reasons:
     repaired:
       ground: choice
       detail: the replica may be intended
+  ProgramNotListed:
+    title: A program that writes to Redis is not listed
+    meaning: A service on a node [writes to Redis](../two-hosts.md#programs-that-are-not-listed), but is not in `spec.units`. It does not move with the primary, and can run twice. Clears five minutes after its last such connection.
+    remedy: If it must run exactly once, run `understudy setup --unit UNIT`; for a timer's job, name the timer. Otherwise add the reason to `spec.acknowledge`, with the unit as its subject.
+    advice: judgement
+    repaired:
+      ground: choice
+      detail: the service may be meant to run on every node
+  StandbyGetsWrites:
+    title: A client keeps writing to a standby
+    meaning: A standby has refused at least 10 writes with `READONLY`, over at least 20 s. Clears 30 s after the last one, or later if the client writes seldom.
+    remedy: Add the program to `spec.units`, or let it [find the primary](../clients.md).
+    advice: judgement
+    repaired:
+      partly: disconnects the writers of a former primary for 15 minutes
+      left: a client that keeps coming back
+      ground: reach
   ControllerDiskLow:
     title: The controller's disk is nearly full
     meaning: The disk of the state directory has less than 100 MB and less than 10% free, or fewer than 100 inodes.

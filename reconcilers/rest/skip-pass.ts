@@ -229,6 +229,8 @@ const movingFields: Tolerance = new Map([
     'aofBytes',
     'unsavedChanges',
   ),
+  // The planner does not read it. A poller reports what it means.
+  ...anyNumber('readOnlyErrors'),
   ...anyNumber('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'freeDataBytes', 'cpuSeconds', 'endedSeconds'),
   ...anyNumber('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
 ]);

@@ -2,14 +2,23 @@ import { type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { RedisData, RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { redisProblem } from '../../../reconcilers/facts/why-unusable.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
+import type { ClientConnection } from '../../ports/group-nodes.ts';
 import type { Liveness } from '../../ports/liveness.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 import type { Deadline } from '../time/deadline.ts';
 import { type Answer, type Command, list, textOf } from './answers.ts';
-import { type ClientAccess, fewClients, type ListedClient, linesOf, longListMs } from './client-list.ts';
+import {
+  type ClientAccess,
+  fewClients,
+  type ListedClient,
+  linesOf,
+  listClients,
+  longListMs,
+} from './client-list.ts';
 import { Demotion } from './clients/demotion.ts';
 import { Promotion } from './clients/promotion.ts';
 import { UserAccess } from './clients/user-access.ts';
+import { connectionsIn } from './clients/writing-clients.ts';
 import { ControllerList } from './controller-list.ts';
 import { checkedReplyOf, EpochClaim, failureOf, replyOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
@@ -227,6 +236,12 @@ export class RedisNode implements Required<RedisNodePort> {
         ? await this.query(commands)
         : replyOf(await this.#connection.once(commands, timeoutMs));
     return reply.kind === 'done' ? reply.value.map(linesOf) : [];
+  }
+
+  async connections(): Promise<readonly ClientConnection[] | undefined> {
+    const [lines = []] = await this.#list([listClients]);
+    // A list has at least the connection that asked for it.
+    return lines.length === 0 ? undefined : connectionsIn(lines);
   }
 
   surveyClients(): Promise<void> {

@@ -161,6 +161,7 @@ async function connectNode(
     awaitsFirstAof,
     isDnsUnreachable: () => membership?.names.isDnsUnreachable(host) === true,
     access: redis.access,
+    connections: () => redis.connections(),
     newLogins: { redis: { attempt: () => redis.tryLogin() }, ...(hostLogin && { host: hostLogin }) },
     presence: presenceAt(redis, address),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),

@@ -34,6 +34,7 @@ import { LoginPoller } from './pollers/login-poller.ts';
 import { ProgramPoller } from './pollers/program-poller.ts';
 import { RestorePoller, storedBackups } from './pollers/restore-poller.ts';
 import { type SnapshotEvent, SnapshotPoller } from './pollers/snapshot-poller.ts';
+import { WriterPoller } from './pollers/writer-poller.ts';
 import { phaseOf } from './probe-phase.ts';
 import { releaseNode } from './release-nodes.ts';
 import { removedNodes, removeIdleWatchdog } from './retire.ts';
@@ -84,6 +85,7 @@ type Pollers = {
   readonly drills: DrillPoller;
   readonly backups: BackupPoller;
   readonly restores: RestorePoller;
+  readonly writers: WriterPoller;
 };
 
 /** A group whose nodes are connected, and its state between passes. */
@@ -289,6 +291,7 @@ export class ConnectedGroups {
       drills: previous?.drills ?? new DrillPoller(lifetime),
       backups: previous?.backups ?? new BackupPoller(lifetime, secrets, this.loads),
       restores: previous?.restores ?? new RestorePoller(lifetime, restoreWork),
+      writers: previous?.writers ?? new WriterPoller(lifetime),
     };
   }
 

@@ -18,6 +18,7 @@ const reusedFields: readonly InfoField[] = [
   'maxmemory',
   'mem_not_counted_for_evict',
   'errorstat_OOM',
+  'errorstat_READONLY',
   'connected_clients',
 ];
 

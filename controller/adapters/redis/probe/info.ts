@@ -23,6 +23,7 @@ const parsedFields = [
   'maxmemory',
   'mem_not_counted_for_evict',
   'errorstat_OOM',
+  'errorstat_READONLY',
   'errorstat_UNDERSTUDYSTOPPING',
   'connected_clients',
   'master_host',
@@ -179,6 +180,8 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   if (delayedFsyncs) data.delayedFsyncs = delayedFsyncs;
   const rejectedConnections = uintOf(info, 'rejected_connections');
   if (rejectedConnections) data.rejectedConnections = rejectedConnections;
+  const readOnly = info.get('errorstat_READONLY');
+  if (readOnly !== undefined) data.readOnlyErrors = Number(partOf(readOnly, 'count') ?? 0);
   const configFile = configFileOf(info);
   if (configFile !== undefined) data.configFile = configFile;
   const maxMemoryBytes = uintOf(info, 'maxmemory');
