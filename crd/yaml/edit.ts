@@ -1,5 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isAlias, isMap, isScalar, type Pair, Scalar, type YAMLMap } from 'yaml';
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  type Pair,
+  Scalar,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
 import { attempt } from '../attempt.ts';
 import { valueAt } from '../partial-check.ts';
 import { exceededExpansion, exceededLimit } from './limits.ts';
@@ -7,8 +17,8 @@ import { groupPath, yamlDocuments } from './yaml-source.ts';
 
 /** Edits one field of a group's YAML file in place. The text must be valid for `parseFailoverGroup`. */
 
-/** A map is written on one line, and only where the field is missing or empty. */
-type Value = string | boolean | { readonly [field: string]: Value };
+/** A map or list is written on one line, and only where the field is missing or empty. */
+type Value = string | boolean | { readonly [field: string]: Value } | readonly Value[];
 interface Splice {
   readonly start: number;
   readonly end: number;
@@ -84,6 +94,7 @@ function replacement(text: string, pair: Pair, value: Value): Splice {
 /** Returns the offset at which a pair's value ends, before any trailing comment. */
 function endOf(pair: Pair): number {
   const node = pair.value;
+  if (isSeq(node) && node.flow !== true) return endOfItem(node.items.at(-1));
   if (isMap(node) && node.flow !== true) {
     const last = node.items.at(-1);
     if (last !== undefined) return endOf(last);
@@ -94,6 +105,11 @@ function endOf(pair: Pair): number {
     return colonEnd(pair) ?? key?.[1] ?? 0;
   }
   return range[1];
+}
+
+function endOfItem(item: unknown): number {
+  const last = isMap(item) && item.flow !== true ? item.items.at(-1) : undefined;
+  return last === undefined ? ((item as { range?: number[] } | undefined)?.range?.[1] ?? 0) : endOf(last);
 }
 
 function keyText(key: string, map: YAMLMap): string {
@@ -114,10 +130,14 @@ function insertInBlock(text: string, map: YAMLMap, field: string, value: Value):
   if (last === undefined || !isScalar(key) || !key.range) {
     throw new EditError(`no place was found for ${field}: edit it by hand`);
   }
-  const column = key.range[0] - (text.lastIndexOf('\n', key.range[0] - 1) + 1);
-  const line = `${' '.repeat(column)}${field}: ${scalarText(value, null)}`;
+  return lineAfter(text, endOf(last), key.range[0], `${field}: ${scalarText(value, null)}`);
+}
+
+/** Adds a line after the one that has the offset `end`, indented as far as the offset `alignedWith`. */
+function lineAfter(text: string, end: number, alignedWith: number, content: string): Splice {
+  const column = alignedWith - (text.lastIndexOf('\n', alignedWith - 1) + 1);
+  const line = ' '.repeat(column) + content;
   const eol = /\r?\n/.exec(text)?.[0] ?? '\n';
-  const end = endOf(last);
   const newline = text[end - 1] === '\n' ? end - 1 : text.indexOf('\n', end);
   if (newline < 0) return { start: text.length, end: text.length, text: eol + line };
   return { start: newline + 1, end: newline + 1, text: line + eol };
@@ -128,6 +148,15 @@ function spliceFor(text: string, spec: unknown, field: string, value: Value): Sp
   const pair = spec.items.find(({ key }) => isScalar(key) && key.value === field);
   if (pair !== undefined) return replacement(text, pair, value);
   return spec.flow === true ? insertInFlow(spec, field, value) : insertInBlock(text, spec, field, value);
+}
+
+function appendToList(text: string, list: YAMLSeq, item: Value): Splice {
+  const [begin = 0] = list.range ?? [];
+  const last = list.items.at(-1);
+  const added = scalarText(item, null);
+  if (list.flow !== true) return lineAfter(text, endOfItem(last), begin, `- ${added}`);
+  const start = last === undefined ? begin + 1 : endOfItem(last);
+  return { start, end: start, text: last === undefined ? added : `, ${added}` };
 }
 
 const nested = (path: readonly string[], value: Value): Value =>
@@ -154,9 +183,9 @@ function withValue(data: unknown, [field, ...rest]: readonly string[], value: Va
  * entry of a flow map) is added. The result is parsed again, and the edit is refused if anything else has
  * changed. Throws EditError.
  */
-function setInSpec(text: string, path: readonly string[], value: Value): string {
+function setInSpec(text: string, path: readonly string[], value: Value, splice?: Splice): string {
   const { map, data } = read(text);
-  const { start, end, text: added } = spliceAt(text, map.get('spec', true), path, value);
+  const { start, end, text: added } = splice ?? spliceAt(text, map.get('spec', true), path, value);
   const edited = text.slice(0, start) + added + text.slice(end);
   const wanted = data && withValue(data, ['spec', ...path], value);
   if (wanted !== undefined && isDeepStrictEqual(dataOf(edited), wanted)) return edited;
@@ -167,6 +196,15 @@ function setInSpec(text: string, path: readonly string[], value: Value): string 
 
 export const setSpecField = (text: string, field: 'primary' | 'paused', value: string | boolean): string =>
   setInSpec(text, [field], value);
+
+/** Appends an item to a list of the spec, unless the list has it already. */
+export function addToSpecList(text: string, field: 'units' | 'acknowledge', item: Value): string {
+  const { map, data } = read(text);
+  const items = (valueAt(data, 'spec', field) ?? []) as readonly Value[];
+  if (items.some((one) => isDeepStrictEqual(one, item))) return text;
+  const list = map.getIn(['spec', field], true);
+  return setInSpec(text, [field], [...items, item], isSeq(list) ? appendToList(text, list, item) : undefined);
+}
 
 export const setRedisSetting = (text: string, name: string, value: string): string =>
   setInSpec(text, ['redis', 'config', name], value);

@@ -5,8 +5,10 @@ import {
   type FoundProgram,
   foundPrograms,
   hasUntiedBridgedClient,
+  isNoProgram,
   isSingleton,
   serviceOf,
+  usageOf,
 } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
@@ -32,7 +34,7 @@ const runsTwice: ProgramCheck = ({ unit, on, peers }, hosts) => {
 const notInstalled: ProgramCheck = (program) =>
   program.missingOn.map(({ name }) => ({
     reason: 'not-installed',
-    message: `${program.unit} is not installed on ${name}, so it could not run there. Install it as on ${hostNames(program.on)}; do not start it.`,
+    message: `${program.unit} is not installed on ${name}, so it could not run there. Install it${program.on.length === 0 ? '' : ` as on ${hostNames(program.on)}`}; do not start it.`,
   }));
 
 const enabledAtBoot: ProgramCheck = (program, hosts) =>
@@ -59,9 +61,10 @@ const onStandby: ProgramCheck = (program, hosts) => {
   return { reason: 'on-standby', message };
 };
 
-const notConnected: ProgramCheck = ({ unit, on, peers }) => {
-  if (peers !== undefined || on.length !== 1 || isTimer(unit)) return [];
-  const message = `${unit} runs on ${hostNames(on)} but is not connected to Redis, perhaps because it is still loading. It is not protected until you add it to spec.units.`;
+const notConnected: ProgramCheck = ({ unit, peers }, hosts) => {
+  const usage = usageOf(unit, hosts);
+  if (peers !== undefined || usage === undefined || isTimer(unit) || isNoProgram(unit)) return [];
+  const message = `${unit} ${usage}. It starts after Redis, but is not connected to it. It is not protected until you add it to spec.units.`;
   return { reason: 'not-connected', message };
 };
 

@@ -5,10 +5,14 @@ import type { Terminal } from './terminal.ts';
 
 /** Prints `what`, asks "Type yes to `action`", and returns true if the user types yes. */
 export async function confirmed(terminal: Terminal, what: string, action: string): Promise<boolean> {
+  return (await answerTo(terminal, what, `Type yes to ${action}: `)) === 'yes';
+}
+
+/** Prints `what` and the prompt, and returns the line that the user types, in lower case. */
+export async function answerTo(terminal: Terminal, what: string, prompt: string): Promise<string> {
   terminal.err(`${what}\n`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await whileOpen(lines, () => lines.question(`Type yes to ${action}: `));
-  return answer.trim().toLowerCase() === 'yes';
+  return (await whileOpen(lines, () => lines.question(prompt))).trim().toLowerCase();
 }
 
 /** Asks as `confirmed` does, but throws UnderstudyError if there is no terminal to ask on. */

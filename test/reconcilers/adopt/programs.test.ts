@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { foundPrograms, hasUntiedContainer, isSingleton } from '../../../reconcilers/adopt/programs.ts';
-import type { SurveyedHost, SurveyedRedis } from '../../../reconcilers/adopt/surveyed-host.ts';
+import {
+  doubtfulPrograms,
+  foundPrograms,
+  hasUntiedContainer,
+  isSingleton,
+} from '../../../reconcilers/adopt/programs.ts';
+import type { SurveyedHost, SurveyedRedis, SurveyedUnit } from '../../../reconcilers/adopt/surveyed-host.ts';
 
 const bot = 'my-bot.service';
 const host = (places: readonly string[], redis: Partial<SurveyedRedis> = {}): SurveyedHost => ({
@@ -47,4 +52,32 @@ for (const [where, surveyed, isTied] of cases)
 
 test('neither a login session nor a container that does not use Redis counts as left out', () => {
   assert.ok(!hasUntiedContainer(host(['/user.slice/session-1.scope'], { bridged: ['172.17.0.2'] })));
+});
+
+const idle: SurveyedUnit = { isThere: true, isActive: false, startsAtBoot: false };
+const afterRedis = (unit: string, state: Partial<SurveyedUnit>): SurveyedHost => ({
+  ...host([], { after: [unit] }),
+  units: { [unit]: { ...idle, ...state } },
+});
+
+const doubts: readonly [string, SurveyedHost[], boolean][] = [
+  ['keeps crashing', [afterRedis(bot, { isUnsteady: true })], true],
+  ['runs without a connection', [afterRedis(bot, { isActive: true })], true],
+  ['starts at the next boot', [afterRedis(bot, { startsAtBoot: true })], true],
+  ['is connected on two hosts', [host([`/system.slice/${bot}`]), { ...host([]), name: 'b' }], true],
+  ['is stopped and disabled', [afterRedis(bot, {})], false],
+  ['is connected on one host', [host([`/system.slice/${bot}`])], false],
+  ['exports metrics', [afterRedis('prometheus-redis-exporter.service', { isActive: true })], false],
+];
+for (const [what, hosts, isAsked] of doubts)
+  test(`a unit that ${what} ${isAsked ? 'needs' : 'needs no'} decision by the operator`, () => {
+    assert.equal(doubtfulPrograms(hosts).length, Number(isAsked));
+  });
+
+test('a unit that the operator names is a program, though nothing shows that it uses Redis', () => {
+  const found = foundPrograms([{ ...host([]), named: [bot] }]).filter(isSingleton);
+  assert.deepEqual(
+    found.map(({ unit }) => unit),
+    [bot],
+  );
 });

@@ -154,6 +154,8 @@ async function resumeAfterPlan(
   return undefined;
 }
 
+const strayReasons: readonly string[] = [Reason.ProgramNotListed, Reason.StandbyGetsWrites];
+
 async function awaitFailoverReady(
   { terminal }: Session,
   access: GroupAccess,
@@ -194,12 +196,12 @@ async function awaitFailoverReady(
     return timedOut(message, { message });
   }
   const { status } = await access.record();
-  const { currentPrimary: primary } = status;
-  if (!coversPrograms)
-    return done(
-      `${metadata.name} is installed, and ${primary} is primary. But its programs need attention:`,
-      { primary },
-    );
+  const { currentPrimary: primary, findings = [] } = status;
+  const unlisted = findings.filter((one) => strayReasons.includes(one.reason) && one.acknowledged !== true);
+  if (!coversPrograms || unlisted.length > 0) {
+    const text = `${metadata.name} is installed, and ${primary} is primary. But its programs need attention:`;
+    return withAdvice(done(text, { primary }), unlisted.map(({ message }) => message).join('\n'));
+  }
   const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
   const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;

@@ -23,6 +23,8 @@ export interface SetupFlags extends ChangeFlags, TlsFiles, Omit<GitOptions, 'git
   /** false: --no-git */
   readonly git?: string | false;
   readonly forget?: readonly string[];
+  /** Units to list as programs. */
+  readonly unit?: readonly string[];
   readonly paused?: boolean;
   readonly fileMode?: boolean;
   readonly name?: string;

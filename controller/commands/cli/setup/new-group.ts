@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { formatProblem, parseFailoverGroup } from '../../../../crd/parse.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
-import { hasUntiedContainer } from '../../../../reconcilers/adopt/programs.ts';
+import { doubtfulPrograms, hasUntiedContainer } from '../../../../reconcilers/adopt/programs.ts';
 import { type SurveyedHost, tlsFilesOf } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
@@ -28,6 +28,7 @@ import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
 import { secretsFolder, textOf } from './local-files.ts';
 import { type ServiceGroup, serviceDatabase, serviceGroups } from './service-group.ts';
+import { askAbout, namedUnits, withAnswers } from './unlisted-programs.ts';
 
 export async function surveyOptions(
   logins: readonly AdminLogin[],
@@ -50,6 +51,8 @@ export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...fl
 export interface DraftedGroup extends ServiceGroup {
   /** The YAML of a new group. Absent if the group is already stored. */
   readonly draft?: string;
+  /** The hosts that the draft was made from. */
+  readonly hosts?: readonly SurveyedHost[];
   /** A message for each host with a container that uses Redis, but is not among the draft's programs. */
   readonly leftOut?: readonly string[];
 }
@@ -60,9 +63,12 @@ export async function newGroup(
   logins: readonly AdminLogin[],
 ): Promise<DraftedGroup | CommandOutcome> {
   checkServiceCanRead(flags);
-  const options = { ...(await surveyOptions(logins, flags)), ...tlsFilesOf(flags) };
-  const hosts = await survey(options);
-  terminal.out(`${hosts.map(hostSummary).join('\n')}\n`);
+  const named = namedUnits(flags);
+  const options = { ...(await surveyOptions(logins, flags)), ...tlsFilesOf(flags), named };
+  const surveyed = await survey(options);
+  terminal.out(`${surveyed.map(hostSummary).join('\n')}\n`);
+  const answers = await askAbout({ terminal, flags }, doubtfulPrograms(surveyed), surveyed);
+  const hosts = surveyed.map((host) => ({ ...host, named: [...named, ...answers.listed] }));
   const retryCommand = (...more: string[]): string =>
     operatorCommand({}, 'setup', ...setupArguments(flags), ...options.places, ...more);
   const staysPaused = flags.paused === true;
@@ -94,8 +100,8 @@ export async function newGroup(
   const hasLease = !(hasOneController && (await runsOnOneOfTwoNodes(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines, tls: flags });
-  const drafted = await finishDraft(name, text, options, flags);
-  return { ...drafted, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
+  const drafted = await finishDraft(name, withAnswers(text, { ...answers, listed: [] }), options, flags);
+  return { ...drafted, hosts, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
 }
 
 /** Throws UnderstudyError for a file outside the service's reach. A copy that setup made would miss the renewals. */

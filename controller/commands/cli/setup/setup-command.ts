@@ -35,6 +35,7 @@ import {
   unfinishedTeardown,
 } from './service-group.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
+import { programAdditions } from './unlisted-programs.ts';
 
 /** Runs `setup`: compares the machines with what the group needs, lists the changes, asks, and applies them. */
 export async function setupCommand(
@@ -81,10 +82,12 @@ async function setUp(
 }
 
 async function install(session: Session, git: GitPlan, leftOut: readonly string[]): Promise<CommandOutcome> {
-  const [{ flags }, { found, logins }] = [session, git];
-  const { metadata, spec } = found.group;
+  const [{ flags }, { logins }] = [session, git];
   const options = await surveyOptions(logins, flags);
-  const store = await storePlan(git, flags);
+  const additions = await programAdditions(session, git, options);
+  const { found } = additions;
+  const { metadata, spec } = found.group;
+  const store = await storePlan({ ...git, found }, flags);
   // `store.fetched` has the files that setup will copy from the nodes.
   const fetchedText = (file = ''): string | undefined => {
     const content = store.fetched.get(file);
@@ -92,7 +95,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   };
   const previous = await readRecord(metadata.name, fetchedText(recordFile(metadata.name)));
   const nodes = await inspectNodes(found.group, logins, previous);
-  const containers = [...leftOut, ...(await containerAdvice(found.group, nodes))];
+  const programAdvice = [...leftOut, ...additions.advice, ...(await containerAdvice(found.group, nodes))];
   const earlier = found.draft === undefined ? previous : undefined;
   const removals = await nodeRemovals(session, found, nodes, earlier);
   const record = await nextRecord(found, nodes, options, previous, removals);
@@ -117,6 +120,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
     ...(await droppedProgramChanges(found.group, nodes, previous)),
     ...recordChanges,
     ...store.draft,
+    ...additions.changes,
     ...(await primaryLast(found, installations)),
     ...git.configure,
     ...(await store.services({
@@ -136,7 +140,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another setup.
   const outcome =
     (await makeChanges(session, changes, effects)) ??
-    (await activate(session, store, record, removals, { coversPrograms: containers.length === 0, aof })) ??
+    (await activate(session, store, record, removals, { coversPrograms: programAdvice.length === 0, aof })) ??
     (await setUpAgain(session, metadata.name, listed));
   return withAdvice(
     {
@@ -148,7 +152,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
         ...outcome.document,
       },
     },
-    [removals.advice, ...containers].filter(Boolean).join('\n'),
+    [removals.advice, ...programAdvice].filter(Boolean).join('\n'),
   );
 }
 
@@ -163,7 +167,7 @@ async function setUpAgain(first: Session, group: string, made: readonly Listed[]
   first.terminal.err('The group has changed. Inspecting the hosts again.\n');
   const session = {
     ...first,
-    flags: { ...withoutGitFlags(first.flags), group, file: undefined, forget: [] },
+    flags: { ...withoutGitFlags(first.flags), group, file: undefined, forget: [], unit: [] },
   };
   const found = await chosenGroup(session.flags);
   const outcome = await setUp(session, found, await logInToNodes(session, found, []));

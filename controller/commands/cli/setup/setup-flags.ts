@@ -31,6 +31,7 @@ export function addSetupCommands(program: Command, { terminal, report, choice }:
     )
     .argument('[host...]', 'SSH hosts (default: the nodes of the existing group)')
     .option('--name <name>', 'name of a new group (default: the common prefix of its program names)')
+    .option('--unit <name>', 'add this service or timer to spec.units; may be repeated', repeated)
     .option('--file-mode', 'move the group out of the database, to the service on this machine')
     .option('--forget <node>', 'stop looking for a removed node that is gone for good', repeated)
     .option('--paused', 'leave a new group paused')
