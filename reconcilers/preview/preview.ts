@@ -10,6 +10,7 @@ import { costOf, loadOf } from '../plan/settings/setting-costs.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
 import { formatBytes } from '../report/quantities.ts';
 import { type Disruption, movesAndStops, primaryIn, runningOn } from './disruptions.ts';
+import { changesForSetup, setupAdvice } from './needed-setup.ts';
 
 type Proposal = Pick<Situation, 'spec' | 'overrides'>;
 
@@ -17,6 +18,8 @@ export interface Preview {
   /** The controller's first pass after the change. Absent unless every node was probed. */
   readonly decision?: Decision;
   readonly disruptions: readonly Disruption[];
+  /** What the nodes must be set up again for, and how. Absent: nothing. */
+  readonly setup?: string;
   readonly notes: readonly string[];
 }
 
@@ -38,6 +41,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
   const alreadyPending = movesAndStops(live).filter(({ when }) => when === 'later');
   const wasPending = (one: Disruption): boolean => alreadyPending.some((other) => isSame(one, other));
   const predicted = movesAndStops(next);
+  const forSetup = changesForSetup(live.spec, spec);
   return {
     ...(nodes.length > 0 && { decision: reconcile(next) }),
     disruptions: [
@@ -48,6 +52,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
       ...settingCosts(live, spec),
       ...newRequests(live, proposal),
     ],
+    ...(forSetup.length > 0 && { setup: setupAdvice(next, forSetup) }),
     notes: [
       ...predicted.filter(wasPending).map(({ message }) => `Pending even without this change. ${message}`),
       ...unprobed.map(
@@ -194,7 +199,9 @@ function cautions(live: FailoverGroupSpec, next: FailoverGroupSpec): string[] {
         : `The changed fence of ${name} was not tried. Only a power-off drill shows that it switches the right machine.`;
     }),
     ...next.units.map(
-      ({ name }) => !hasUnit(live, name) && `${name} is assumed to be set up and stopped on every node.`,
+      ({ name }) =>
+        !hasUnit(live, name) &&
+        `${name} is assumed to be installed and stopped on every node. It cannot start without that.`,
     ),
   ].filter((note) => note !== false);
 }

@@ -20,11 +20,12 @@ export async function previewCommand(
 ): Promise<CommandOutcome> {
   const previews = await previewGroups(path, options);
   const summary = summaryOf(previews.flatMap(({ disruptions }) => disruptions));
+  const needsSetup = previews.some(({ setup }) => setup !== undefined);
   if (options.json !== true) for (const one of previews) terminal.out(groupText(one, terminal));
   return {
     code: summary.disruptive && options.failOnDisruption === true ? ExitCode.refused : ExitCode.done,
-    text: `This change is ${summary.disruptive ? '' : 'not '}disruptive. Nothing was applied.`,
-    document: { ...summary, groups: previews.map(groupDocument) },
+    text: `This change is ${summary.disruptive ? '' : 'not '}disruptive.${needsSetup ? ' It needs setup.' : ''} Nothing was applied.`,
+    document: { ...summary, needsSetup, groups: previews.map(groupDocument) },
   };
 }
 
@@ -56,6 +57,7 @@ function groupDocument(preview: GroupPreview): object {
   return {
     ...rest,
     ...summaryOf(preview.disruptions),
+    needsSetup: preview.setup !== undefined,
     probed: decision !== undefined,
     actions: actionsOf(preview).map((action) => actionDocument(action, decision?.epoch ?? 0)),
     blocked: otherObstacles(preview),
@@ -74,7 +76,7 @@ const unprobedNote =
   'This answer comes from the recorded status. It lists no actions, and cannot tell whether a move would be refused.';
 
 function groupText(preview: GroupPreview, { paint }: Terminal): string {
-  const { group, change, fields, disruptions, notes, decision } = preview;
+  const { group, change, fields, disruptions, notes, decision, setup } = preview;
   const lines = [
     `${paint.bold(group)}: ${change}`,
     `Moves the primary: ${forecast(disruptions, 'move')}`,
@@ -84,6 +86,7 @@ function groupText(preview: GroupPreview, { paint }: Terminal): string {
       'Disruptions',
       disruptions.map(({ message }) => message),
     ),
+    ...section('Needs setup', setup === undefined ? [] : [setup]),
     ...section(
       'Planned actions',
       actionsOf(preview).map((action, at) => `${at + 1}. ${actionText(action)}`),

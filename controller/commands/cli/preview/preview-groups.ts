@@ -183,6 +183,7 @@ async function fromStatus(access: GroupAccess, why: string): Promise<Baseline> {
       memory: emptyMemory,
       now: Date.now(),
       wall: agreedWall,
+      ...(access.commandOptions && { commandOptions: access.commandOptions }),
     },
   };
 }

@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { commitText, gitOriginOf } from '../../../../crd/git-source.ts';
-import type { Status } from '../../../../crd/status.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { changesForSetup, setupAdvice } from '../../../../reconcilers/preview/needed-setup.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { type GroupAccess, type GroupChoice, withMethods } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -13,12 +14,15 @@ import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome.ts';
 import type { TimeoutFlags } from '../program-frame.ts';
-import { moveStep, moveVerdict } from '../switchover/move-verdict.ts';
+import { moveStep } from '../switchover/move-verdict.ts';
 import type { Terminal } from '../terminal.ts';
+import { ProgramWatch, primaryEffect } from './commit-effect.ts';
 
 export interface SyncFlags extends Pick<TimeoutFlags, 'timeout' | 'json'> {
   readonly commit?: string;
   readonly force?: boolean;
+  /** For `setup`, which goes on to set up the commit's programs. */
+  readonly ignoresPrograms?: boolean;
 }
 
 type Say = (step: string) => void;
@@ -34,9 +38,10 @@ export async function syncCommand(
     // A request is stored on a group, and any group will do.
     const group = await firstGroup(options, say);
     return await usingGroup({ ...options, group }, async (access) => {
+      const before = await storedSpecs(options);
       const result = await fetchNow(access, options, say);
       if ('code' in result) return result;
-      if (result.kind === 'applied') return followGroups(result, options, say);
+      if (result.kind === 'applied') return followGroups(result, options, say, before);
       const { reason, message } = syncFinding(result, { commandOptions: selectorArgs(access, options) });
       return failed(message, { reason, message, ...('head' in result && result.head) });
     });
@@ -45,11 +50,14 @@ export async function syncCommand(
   }
 }
 
-async function groupNames(choice: GroupChoice): Promise<string[]> {
-  if (choice.group !== undefined) return [choice.group];
-  const { documents } = await listDocuments(choice);
-  return documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group.metadata.name : []));
+async function storedSpecs(choice: GroupChoice): Promise<ReadonlyMap<string, FailoverGroupSpec>> {
+  const { documents } = await listDocuments({ ...choice, group: undefined });
+  const groups = documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group : []));
+  return new Map(groups.map(({ metadata, spec }) => [metadata.name, spec]));
 }
+
+const groupNames = async (choice: GroupChoice): Promise<string[]> =>
+  choice.group === undefined ? [...(await storedSpecs(choice)).keys()] : [choice.group];
 
 /** How long to wait for the first group. A controller without one fetches every few seconds. */
 const firstCommitSeconds = 20;
@@ -96,11 +104,12 @@ async function followGroups(
   { head, groups: committed, warnings = [] }: Extract<SyncResult, { kind: 'applied' }>,
   options: GroupChoice & SyncFlags,
   say: Say,
+  before: ReadonlyMap<string, FailoverGroupSpec>,
 ): Promise<CommandOutcome> {
   const outcomes: (CommandOutcome & { readonly group: string })[] = [];
   for (const group of await groupNames(options)) {
     const end = await usingGroup({ ...options, group }, async (access) => {
-      if (committed.includes(group)) return followGroup(access, options.timeout, say);
+      if (committed.includes(group)) return followGroup(access, options, say, before.get(group));
       const { reason, message } = missingGroup(group, (await access.record()).status.source?.path);
       return failed(message, { reason });
     });
@@ -125,43 +134,49 @@ async function followGroups(
 
 /**
  * Waits for the commit to take effect. Rereads the group on every change: a later commit or command may overtake it.
+ * `before` is the group's spec from before the fetch.
  */
-export async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
+export async function followGroup(
+  access: GroupAccess,
+  { timeout, ignoresPrograms }: Pick<SyncFlags, 'timeout' | 'ignoresPrograms'>,
+  say: Say,
+  before: FailoverGroupSpec = access.group.spec,
+): Promise<CommandOutcome> {
   let { group } = access;
   const record: GroupAccess['record'] = async () => {
     group = await access.read();
     return access.record();
   };
-  const end = await followStatus(withMethods(access, { record }), seconds, (status) => {
-    say(moveStep(status, group.spec.primary) ?? 'waiting for the controller');
-    return status.source?.commit === gitOriginOf(group)?.commit ? effectOf(status, group.spec) : undefined;
+  const programs = new ProgramWatch();
+  let waitsFor = '';
+  const end = await followStatus(withMethods(access, { record }), timeout, (status) => {
+    const { spec } = group;
+    const effect =
+      status.source?.commit === gitOriginOf(group)?.commit ? primaryEffect(status, group) : undefined;
+    if (effect === undefined) say(moveStep(status, spec.primary) ?? 'waiting for the controller');
+    if (effect?.code !== ExitCode.done || spec.paused || ignoresPrograms === true) return effect;
+    const trialMs = startsProgram(before, spec) ? spec.switchover.trialSeconds * 1000 : 0;
+    const verdict = programs.note(status, trialMs, performance.now());
+    if (typeof verdict !== 'string') return verdict === true ? effect : verdict;
+    waitsFor = ` (${verdict})`;
+    say(verdict);
+    return undefined;
   });
-  if (typeof end !== 'string') return end;
-  return timedOut(
-    `The commit is stored, but has not taken effect yet. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
-    { outcome: end },
-  );
+  if (typeof end === 'string')
+    return timedOut(
+      `The commit is stored, but has not taken effect yet${waitsFor}. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
+      { outcome: end },
+    );
+  // Status shows a missing setup only where it blocks something already.
+  const changes = end.document.needsSetup === true ? [] : changesForSetup(before, group.spec);
+  if (changes.length === 0) return end;
+  const advice = setupAdvice({ commandOptions: access.commandOptions, spec: group.spec }, changes);
+  return { ...end, text: `${end.text}\n${advice}`, document: { ...end.document, needsSetup: true } };
 }
 
-/** The commit's outcome for a group, or undefined while the primary moves. */
-function effectOf(
-  status: Status,
-  { primary, paused }: GroupAccess['group']['spec'],
-): CommandOutcome | undefined {
-  const { findings = [], currentPrimary, lastRequestedPrimary, transition, failedAttempt } = status;
-  const unconnected = findings.find(({ reason }) => reason === Reason.Unconnected);
-  if (unconnected !== undefined) return failed(unconnected.message, { reason: unconnected.reason });
-  const notes = findings
-    .filter(({ reason }) => reason === Reason.DiffersFromGit)
-    .map(({ message }) => message);
-  const inForce = (text: string): CommandOutcome => done([text, ...notes].join('\n'));
-  if (paused) return inForce('In force. The group is paused, so nothing changes until it resumes.');
-  if (lastRequestedPrimary === primary && transition === undefined && failedAttempt?.to !== primary)
-    return inForce(`In force. ${currentPrimary} is primary.`);
-  const verdict = moveVerdict({ epoch: status.epoch ?? 0 }, status, primary);
-  if (verdict === undefined || verdict.kind === 'done')
-    return verdict && inForce(`In force. ${primary} is primary.`);
-  const { kind, reason, message } = verdict;
-  const text = `${primary} has not become primary${kind === 'refused' ? ', but will as soon as it can' : ''}. ${message}`;
-  return (kind === 'refused' ? refused : failed)(text, { outcome: kind, reason });
-}
+/** True if the edit adds a program, or ends its hold. */
+const startsProgram = (before: FailoverGroupSpec, after: FailoverGroupSpec): boolean =>
+  after.units.some(
+    ({ name, hold }) =>
+      hold !== true && !before.units.some((unit) => unit.name === name && unit.hold !== true),
+  );

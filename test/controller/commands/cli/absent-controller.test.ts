@@ -113,7 +113,7 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
       // As after a commit that moves the primary.
       const read = async () => ({ ...access.group, spec: { ...access.group.spec, primary: 'c' } });
       return assert.rejects(
-        followGroup(Object.assign(syncing, { read }), 40, () => undefined),
+        followGroup(Object.assign(syncing, { read }), { timeout: 40 }, () => undefined),
         { code: 'ControllerStuck' },
       );
     });

@@ -119,6 +119,7 @@ export async function awaitSource(
     ...choice,
     group: access.group.metadata.name,
     timeout: syncSeconds,
+    ignoresPrograms: true,
   });
   if (outcome.code === ExitCode.done || outcome.document.reason === Reason.SourceMissing) return undefined;
   return {
