@@ -13,7 +13,7 @@ import {
   roleName,
   withRole,
 } from './facts/memory.ts';
-import { addressOf, redisUnitOn, type UnitView } from './facts/observation.ts';
+import { addressOf, redisUnitOn, type UnitView, unitsOn } from './facts/observation.ts';
 import { podAbsenceNow } from './facts/pods.ts';
 import { cpuNow, hasUnitEnded, processEvidence, processNow } from './facts/process-evidence.ts';
 import { newGateFaultsAfter } from './facts/programs/gate-faults.ts';
@@ -290,15 +290,18 @@ function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
   };
 }
 
-/** Resets the backoff of program starts at a shutdown, a reboot or a demotion. */
+/** Resets the backoff of program starts at a shutdown, a reboot or a demotion, and for a new program. */
 function unitStartsNow(
-  { memory, isLeaving, replica }: NodeFacts,
+  { memory, host, isLeaving, replica }: NodeFacts,
   bootId: string | undefined,
 ): NodeMemory['unitStarts'] {
   // A stop with the machine is no failure. And after a demotion, an old backoff must not delay programs that
   // may be fixed.
   const shouldReset = isLeaving || replica !== undefined || bootId !== (memory.bootId ?? bootId);
-  return shouldReset ? undefined : memory.unitStarts;
+  // The backoff is the node's, but a program that an edit has just added has had no start that could fail.
+  const { unitRuns } = memory;
+  const hasNewUnit = unitRuns !== undefined && unitsOn(host).some(({ name }) => unitRuns[name] === undefined);
+  return shouldReset || hasNewUnit ? undefined : memory.unitStarts;
 }
 
 function unitRunsNow(
