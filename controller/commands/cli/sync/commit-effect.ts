@@ -60,7 +60,9 @@ const lastingReasons: readonly string[] = [
 /** Programs that are down for these reasons are expected to start without help. */
 const passingReasons: readonly string[] = [Reason.UnitsStarting, Reason.UnitsStopping, Reason.UnitsMisplaced];
 
-/** How long (ms) programs may be down for another reason. The controller first logs in to the hosts, and starts them. */
+/**
+ * How long (ms) programs may be down for another reason. The controller first logs in to the hosts, and starts them.
+ */
 const startMs = 20_000;
 
 /** An outdated script or a lost guard has the same remedy, but no commit causes it. */
