@@ -564,7 +564,9 @@ export interface Observation {
   readonly fences?: Readonly<Record<string, FenceAnswer>>;
   /** By node, for those that answer but accept no new login. */
   readonly failedLogins?: Readonly<Record<string, FailedLogins>>;
-  /** The services that write to Redis and are not in the spec. `nodes` is empty if only an earlier controller saw it. */
+  /**
+   * The services that write to Redis and are not in the spec. `nodes` is empty if only an earlier controller saw it.
+   */
   readonly unlistedWriters?: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
   /** The replicas that a client keeps writing to. */
   readonly writtenReplicas?: readonly string[];

@@ -151,7 +151,9 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   return withUnits(inspection, script, withPrograms);
 }
 
-/** Inspects only the named units and those that start after Redis, on the hosts of an existing group. Changes nothing. */
+/**
+ * Inspects only the named units and those that start after Redis, on the hosts of an existing group. Changes nothing.
+ */
 export async function surveyUnits(
   inspection: SurveyOptions,
   nodes: readonly {
