@@ -12,7 +12,7 @@ const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
 /** Services that run or relay the commands of others, and those that only monitor Redis. */
 const noPrograms: readonly RegExp[] = [
   /^understudy/,
-  /^(sshd?|dropbear|(console-|container-|serial-)?getty|qemu-guest-agent|crond?|atd)[@.]|^run-[pru][\da-f]+[-.]/,
+  /^(sshd?|dropbear|(\w+-)?getty|qemu-guest-agent|crond?|atd)[@.]|^run-[pru][\da-f]+[-.]/,
   /^(haproxy|stunnel4?|nginx|envoy|nutcracker|docker|containerd|podman)[@.]/,
   /(redis|valkey)[-_]exporter|^(telegraf|netdata|collectd|datadog-agent|zabbix-agent2?|metricbeat)[@.]/,
 ];

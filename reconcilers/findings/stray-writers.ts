@@ -47,7 +47,7 @@ function unlistedWriters(group: GroupFacts): Finding[] {
       fact:
         nodes.length === 0 && earlier?.fact !== undefined
           ? earlier.fact
-          : `${subject} on ${nodes.join(' and ')} writes to Redis, but is not in spec.units.`,
+          : `${subject} runs on ${nodes.join(' and ')} and writes to Redis, but is not in spec.units.`,
       why: 'It does not move with the primary, and nothing keeps it from running twice.',
       step: canSetUp
         ? say`If it must run exactly once, run: ${understudy(group, 'setup', '--unit', subject)}`

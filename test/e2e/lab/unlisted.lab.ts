@@ -81,7 +81,7 @@ test('a writer that is installed later is reported and keeps running, and the ad
   });
   assert.deepEqual(
     (await unlisted()).map(({ fact }) => fact),
-    ['orders.service on ct100 writes to Redis, but is not in spec.units.'],
+    ['orders.service runs on ct100 and writes to Redis, but is not in spec.units.'],
   );
   assert.match(await understudy('setup --yes'), /need attention:\norders\.service/);
   assert.match(

@@ -27,7 +27,7 @@ test('a new controller repeats the message of its predecessor, so that status do
   const findings = findingsOf({ unlistedWriters: [{ unit: 'shop.service', nodes: ['a', 'b'] }] });
   assert.match(
     findings[0]?.message ?? '',
-    /^shop\.service on a and b writes to Redis, but is not in spec\.units/,
+    /^shop\.service runs on a and b and writes to Redis, but is not in spec\.units/,
   );
   const again = findingsOf(
     { unlistedWriters: [{ unit: 'shop.service', nodes: [] }] },
