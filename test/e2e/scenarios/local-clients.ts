@@ -10,6 +10,9 @@ type Hosts = Pick<Stage, 'lab' | 'on'>;
 const node = '/opt/node/bin/node';
 const stop = (unit: string): string => `! systemctl -q is-active ${unit} || systemctl stop ${unit}`;
 
+/** For `spec.acknowledge`: what a writer on every host rightly causes. */
+export const localWriterWarnings = [{ reason: 'ProgramNotListed' }, { reason: 'StandbyGetsWrites' }];
+
 /** What the writers have recorded since they were last started. */
 export const writerRecords = ({ lab }: Hosts, hosts: readonly string[] = nodeNames): BotRecord[] =>
   readBotRecords(lab, hosts, ['writer']);

@@ -8,6 +8,7 @@ import { ackedKeys } from '../../lab/bot-log.ts';
 import { nodeNames, otherThan, redisUnit } from '../group-document.ts';
 import { missingKeys } from '../held-keys.ts';
 import { leadsWith } from '../installation.ts';
+import { localWriterWarnings } from '../local-clients.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Stage, twoProbesMs } from '../stage.ts';
 
@@ -77,7 +78,7 @@ const snapshotsIn = ({ preserved = [] }: Status): string[] =>
 
 const warningsIn = ({ findings = [] }: Status): string[] =>
   findings
-    .filter(({ severity }) => severity !== 'info')
+    .filter(({ severity, acknowledged }) => severity !== 'info' && acknowledged !== true)
     .map(({ reason, message }) => `${reason}: ${message}`);
 
 export const restartsUnderWrites = (persistence: 'rdb' | 'aof'): Scenario => ({
@@ -87,6 +88,7 @@ export const restartsUnderWrites = (persistence: 'rdb' | 'aof'): Scenario => ({
   group: { user: 'understudy', failover: { stoppedGraceSeconds: 15 } },
   before: async (stage) => {
     if (persistence === 'rdb') stage.edit(['spec', 'redis', 'config', 'appendonly'], 'no');
+    stage.edit(['spec', 'acknowledge'], localWriterWarnings);
     await stage.install();
     for (const node of nodeNames) await stage.on(node, sessionWriter);
   },

@@ -6,6 +6,7 @@ import type { Lab, LabUp } from '../../lab/lab.ts';
 import { shell } from '../../lab/shell.ts';
 import { freshHosts } from '../fresh-hosts.ts';
 import { groupName, nodeNames, nodeSpec, redisUnit, units } from '../group-document.ts';
+import { localWriterWarnings } from '../local-clients.ts';
 import { DebTarget } from '../shipped/deb-target.ts';
 import { virtualIp } from '../shipped/features.ts';
 import { webhookUrl } from '../shipped/services.ts';
@@ -79,6 +80,7 @@ export async function installImage(lab: Lab, file: string, pair: Pair, image: st
     spec: {
       address: { ip: `${virtualIp}/32`, interface: 'eth0' },
       notify: [{ webhook: { urlFrom } }, { ntfy: { urlFrom } }],
+      acknowledge: localWriterWarnings,
       ...(isFencedAndWarm && fencesAndWarmUnits),
     },
   });
