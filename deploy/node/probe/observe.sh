@@ -87,7 +87,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
 
 # Adds the probe's reply to $unsent, or exits with a verdict if an argument is invalid. FINDER is
 # find_lasting_facts or keep_lasting_facts, and gets the words. What follows --lease is for take_renewal
-# (lease.sh).
+# (lease.sh), except "keep", which renews nothing and leaves a long lease as it is.
 observe() { # FINDER WORD... [--lease WORD...]
   local is_renewed=no held_until=''
   local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
@@ -98,7 +98,9 @@ observe() { # FINDER WORD... [--lease WORD...]
   done
   if [ $# -gt 0 ]; then
     shift
-    take_renewal "$@"
+    [ "$*" = keep ] || take_renewal "$@"
+  else
+    shorten_long_lease
   fi
   $finder
   read_epoch
