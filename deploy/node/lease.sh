@@ -36,7 +36,10 @@ take_renewal() { # UNTIL BOOT EPOCH [FENCE_HELD_UNTIL] [--long SENT_AT LONG_UNTI
   fi
   boot_here
   read_epoch
-  [ -r "$run/terms" ] && [ "$of_boot" = "$boot" ] && [ "$epoch" -ge "$epoch_here" ] || return 0
+  if [ ! -r "$run/terms" ] || [ "$of_boot" != "$boot" ] || [ "$epoch" -lt "$epoch_here" ]; then
+    shorten_long_lease
+    return
+  fi
   is_renewed=yes
   renew "$end"
   if [ $# = 3 ]; then grant_long_lease "$2" "$3"; else revoke_long_lease "$end"; fi
@@ -81,6 +84,13 @@ revoke_long_lease() { # END_OF_RENEWAL
   uptime_now
   if is_before "$up" "$1"; then hundredths "$up"; else hundredths "$1"; fi
   store_long_lease "$hundredths"
+}
+# Whoever probes without knowing of the long lease may wait only for the shortest lease.
+shorten_long_lease() {
+  local long_until left
+  read_long_lease
+  time_until "$long_until"
+  [ $left -le "$short_extension" ] || store_long_lease $((long_until - left + short_extension))
 }
 end_long_lease() { ! has_long_lease || revoke_long_lease "$up"; }
 

@@ -104,7 +104,7 @@ serve_probe() { # NUMBER observe GROUP WORD...
   local unsent="$protocol$newline" closing="end $1$newline"
   shift 2
   # The renewal comes before the lasting facts, and needs the group's folders.
-  [ -n "$group" ] && [ "$group" = "${1-}" ] || enter_group "${1-}"
+  { [ -n "$group" ] && [ "$group" = "${1-}" ]; } || enter_group "${1-}"
   observe keep_lasting_facts "$@"
   send_verdict 'done'
 }

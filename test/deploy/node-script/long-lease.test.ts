@@ -33,6 +33,17 @@ onShells('a renewal', (stage) => {
     assert.match((await renew('1007', '--long', '1002', '1032')).stdout, /^lease armed .* long=yes/m);
   });
 
+  it('that is missing cuts the long lease to 5 s, unless the probe keeps that', async () => {
+    await arm();
+    await renew('1005', '--long', '1000', '1030');
+    await stage().uptime(1010);
+    const probe = ['observe', group, 'redis-server.service'];
+    assert.equal(verdict(await stage().run([...probe, '--lease', 'keep'])), 'done');
+    assert.equal(await longUntil(), 1030);
+    await stage().run(probe);
+    assert.equal(await longUntil(), 1015);
+  });
+
   it('gains no time by revoking late', async () => {
     await arm();
     await stage().uptime(1020);

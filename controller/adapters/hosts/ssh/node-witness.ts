@@ -47,8 +47,8 @@ export class NodeWitness {
   readonly #clock = new NodeClock();
   /** Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays that. */
   #wakesFence = false;
-  /** Whether the script accepts a long lease. A probe that times out does not change that. */
-  #takesLongLease = false;
+  /** As of the last answered probe. undefined: the script accepts no long lease. */
+  #isLeaseLong: boolean | undefined;
   #hasProbeFailed = false;
   /** Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog. */
   #isArmedByUs = false;
@@ -148,7 +148,9 @@ export class NodeWitness {
     const names = [redisUnit, ...this.#refusedUnits.without(units)];
     const lease = renewal === undefined ? [] : this.#leaseArgs(renewal);
     this.#wakesFence = false;
-    const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
+    // A probe that says nothing of a long lease shortens it.
+    const keep = lease.length === 0 && this.#isLeaseLong !== undefined ? ['--lease', 'keep'] : [];
+    const call = { verb: 'observe', args: [group, ...names, ...lease, ...keep], limitSeconds: scriptSeconds };
     const pending = this.#commands.ask(call, deadline);
     // The race only lets the deadline notice stalls of this process. A slow host gets extra time, so wait beyond it.
     const asked = (await deadline.race(pending, undefined)) ?? (await pending);
@@ -156,14 +158,14 @@ export class NodeWitness {
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
     // The script may have been replaced with an older one.
-    if (reply.kind === 'refused') this.#takesLongLease = false;
+    if (reply.kind === 'refused') this.#isLeaseLong = undefined;
     if (this.#refusedUnits.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
     const parsed = parseProbe(reply.value, names);
     if (parsed === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
     this.#clock.note(parsed.bootId, parsed.uptime, ran);
     this.#wakesFence = parsed.lease.wakesFence === true;
-    this.#takesLongLease = parsed.lease.isLong !== undefined;
+    this.#isLeaseLong = parsed.lease.isLong;
     const all = units.map((name) => parsed.units.find((unit) => unit.name === name) ?? refusedView(name));
     this.#unitsNotSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
     const isCurrent = ['piped', this.#options.script.version].some((one) =>
@@ -187,7 +189,7 @@ export class NodeWitness {
       String(requested.epoch),
       ...(hold ? [hold.until] : []),
     ];
-    if (requested.isLong !== true || !this.#takesLongLease) return args;
+    if (requested.isLong !== true || this.#isLeaseLong === undefined) return args;
     const sentAt = this.#clock.after(askedAt, 0);
     const end = this.#clock.after(askedAt, leaseTimes.longLeaseMs / 1000);
     return sentAt && end ? [...args, '--long', sentAt.until, end.until] : args;

@@ -18,6 +18,8 @@ test('probes carry renewals for as long as systemd does not answer them', async 
   const host = hostAt(context, server.login(), { lease });
   await host.observe();
   isStalled = true;
+  await host.observe();
+  assert.match(server.commands.at(-1) ?? '', / observe .* --lease keep$/);
   await host.observe(options);
   const now = performance.now.bind(performance);
   context.mock.method(performance, 'now', () => now() + 60_000);
