@@ -1,14 +1,14 @@
 /** The guide's recipe for programs in containers, with Docker, Compose and Podman under systemd. Needs root. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { parse, parseDocument } from 'yaml';
+import type { Status } from '../../../crd/status.ts';
 import { until } from '../../support/redis/until.ts';
 import { importBot, installEngines } from './container-engines.ts';
 import { guide } from './page-blocks.ts';
 import { cacheCompiledCode, prepareController, shell } from './shell.ts';
 import { temporaryLab } from './temporary-lab.ts';
+import { TickLogs } from './tick-logs.ts';
 
 const lab = temporaryLab('containers');
 const [first, second, controller] = ['ct100', 'ct101', 'ct102'];
@@ -59,46 +59,7 @@ const composeFile = (more = ''): string => `services:
     volumes: [/var/log/compose-bot:/log, /run/understudy-gates:/run/understudy-gates:ro]
 ${more}`;
 
-const logOf = (node: string, name: string): string[] =>
-  readFileSync(join(lab.disk(node), 'var/log', name), 'utf8')
-    .split('\n')
-    .filter(Boolean);
-const uptime = (): number => Number.parseFloat(readFileSync('/proc/uptime', 'utf8'));
-/** The uptimes at which the bot has worked on the node. */
-const ticks = (node: string, name: string, since = 0): number[] =>
-  logOf(node, name)
-    .map((line) => Number.parseFloat(line))
-    .filter((at) => at > since);
-
-async function untilWorking(node: string, names = bots): Promise<void> {
-  const since = uptime();
-  await until(
-    `${names} work on ${node}`,
-    async () => names.every((name) => ticks(node, name, since).length > 10),
-    slowly,
-  );
-}
-
-/** Copies that work side by side take turns ten times a second. A move takes one turn. */
-function assertNoOverlap(): void {
-  for (const name of bots) {
-    const all = nodes
-      .flatMap((node) => ticks(node, name).map((at) => ({ node, at })))
-      .sort((a, b) => a.at - b.at);
-    const turns = all.filter(({ node }, index) => index > 0 && node !== all[index - 1]?.node);
-    assert.ok(
-      turns.length <= moves,
-      `${name} changed nodes at ${turns.map(({ at }) => at)}, in ${moves} moves`,
-    );
-  }
-}
-let moves = 0;
-
-async function assertMoves(to: string, move: () => Promise<unknown>): Promise<void> {
-  moves++;
-  await move();
-  await untilWorking(to);
-}
+const logs = new TickLogs(lab, nodes, bots);
 
 const readStatus = async () =>
   JSON.parse(await on(controller, `cat ${file.replace('yaml', 'status.json')}`)).status;
@@ -116,6 +77,18 @@ async function untilProtected(): Promise<void> {
   await untilCondition('FailoverReady', 'status', 'True');
 }
 
+function untilWaiting(node: string, names: readonly string[]): Promise<unknown> {
+  const waits = ({ nodes: all }: Status, name: string) =>
+    all
+      ?.find((one) => one.name === node)
+      ?.units?.some((unit) => unit.name === `${name}.service` && unit.state === 'waiting');
+  const areWaiting = async (): Promise<boolean> => {
+    const status = await readStatus();
+    return names.every((name) => waits(status, name));
+  };
+  return until(`${names} wait on ${node}`, areWaiting, slowly);
+}
+
 async function editSpec(changes: Record<string, unknown>): Promise<void> {
   const group = parseDocument(await on(controller, `cat ${file}`));
   for (const [path, value] of Object.entries(changes)) group.setIn(['spec', ...path.split('.')], value);
@@ -130,7 +103,7 @@ const sink = `require('http').createServer((request, response) => {
   request.on('end', () => fs.appendFile('/var/log/notices', '\\n', () => response.end()));
 }).listen(8099, '127.0.0.1')`;
 const notices = (pattern: RegExp): string[] =>
-  logOf(controller, 'notices').filter((line) => pattern.test(line));
+  logs.lines(controller, 'notices').filter((line) => pattern.test(line));
 
 before(async () => {
   await lab.up({ nodes: 3 });
@@ -145,10 +118,10 @@ before(async () => {
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
   await on(controller, 'touch /var/log/notices; systemd-run /opt/node/bin/node -e "$(cat)"', sink);
-  await untilWorking(first);
+  await logs.untilWorking(first);
 });
 afterEach(() => {
-  assertNoOverlap();
+  logs.assertNoOverlap();
   assert.deepEqual(notices(/Overlapped|run twice|gate/), []);
 });
 after(() => lab.clean());
@@ -185,35 +158,31 @@ test('a warm container that cannot see its gate is not started on the standby, u
     'failover.leaseSeconds': 15,
     'failover.cooldownSeconds': 0,
   });
-  assert.match(
-    await understudy('setup --yes'),
-    /programs need attention.*warm-bot.service on ct101 runs a container that cannot wait/,
-  );
-  await untilCondition('FailoverReady', 'reason', 'GateMissing');
-  assert.match(
-    await understudy('status || :'),
-    /needs the variable UNDERSTUDY_GATE.*or it runs twice.*script's helper/,
-  );
+  await understudy('setup --yes');
+  await on(first, 'systemctl restart warm-bot');
+  await logs.untilWorking(first);
+  assert.match(await understudy('status'), /warm-bot.service is cold.*systemctl restart warm-bot/);
   await install('warm-bot.service', recipe);
-  await untilProtected();
+  await on(first, 'systemctl restart warm-bot');
+  await untilWaiting(second, ['warm-bot']);
   await editSpec({ notify: [{ webhook: { urlFrom: { file: '/etc/understudy/sink-url' } } }] });
   assert.match(await understudy('setup --yes'), /bots is protected/);
   assert.match(await on(second, 'docker ps'), /warm-bot/);
-  assert.deepEqual(ticks(second, 'warm-bot'), []);
+  assert.deepEqual(logs.ticks(second, 'warm-bot'), []);
 });
 
 test('no container outlives a stop that times out in a switchover', async () => {
-  await assertMoves(second, () => understudy(`switchover ${second}`));
+  await logs.assertMoves(second, () => understudy(`switchover ${second}`));
 });
 
 test('the containers follow a crash of Redis', async () => {
   await untilProtected();
-  await assertMoves(first, () => on(second, 'systemctl kill --signal KILL redis-server'));
+  await logs.assertMoves(first, () => on(second, 'systemctl kill --signal KILL redis-server'));
   await untilProtected();
 });
 
 test('the containers leave a node that reboots, and only the warm one starts there again', async () => {
-  await assertMoves(second, () => lab.shutdown(first));
+  await logs.assertMoves(second, () => lab.shutdown(first));
   await lab.boot(first);
   await untilProtected();
   assert.equal(await on(first, "docker ps --format '{{.Names}}'; podman ps --quiet"), 'warm-bot');
@@ -223,11 +192,14 @@ test('a rollout is refused for cold containers, and brings warm ones a new image
   assert.match(await understudy('rollout || :'), /compose-bot.service.*Warm/);
   await editSpec({ units: specUnits(Object.fromEntries(bots.map((name) => [name, warm]))) });
   assert.match(await understudy('setup --yes'), /bots is protected/);
+  assert.match(await understudy('rollout || :'), /has not been seen to read its gate/);
+  await on(second, `systemctl restart ${bots.join(' ')}`);
+  await untilWaiting(first, bots);
   await Promise.all(nodes.map((node) => importBot(lab, node, bot('v2'))));
-  moves++;
-  await assertMoves(second, () => understudy('rollout'));
+  logs.moves++;
+  await logs.assertMoves(second, () => understudy('rollout'));
   for (const node of nodes)
-    for (const name of bots) assert.match(logOf(node, name).at(-1) ?? '', /v2$/, name);
+    for (const name of bots) assert.match(logs.lines(node, name).at(-1) ?? '', /v2$/, name);
   await untilProtected();
 });
 
@@ -239,14 +211,14 @@ test('so far the changes of primary were notified, and no trouble with a program
 test('no container outlives an expired lease, even if the engine hangs', async () => {
   await untilProtected();
   await on(second, 'systemctl kill --signal STOP --kill-whom main docker');
-  await assertMoves(first, () => lab.cut(second));
+  await logs.assertMoves(first, () => lab.cut(second));
   await lab.heal(second);
   await on(second, 'systemctl kill --signal CONT --kill-whom main docker');
   await untilProtected();
 });
 
 test('no container comes back when its node boots after a power loss', async () => {
-  await assertMoves(second, () => lab.kill(first));
+  await logs.assertMoves(second, () => lab.kill(first));
   await lab.boot(first);
   await on(first, 'systemctl start docker');
   await untilProtected();
@@ -256,7 +228,7 @@ test('a hold ends the container, and a release starts it', async () => {
   await understudy('hold compose-bot');
   await until('it has ended', async () => !(await on(second, 'docker ps')).includes('opt-bot'), slowly);
   await understudy('release compose-bot');
-  await untilWorking(second);
+  await logs.untilWorking(second);
   await untilProtected();
 });
 
@@ -264,7 +236,7 @@ test('a drill kills the containers, and not only their clients', async () => {
   const pids = async () => (await on(second, 'pgrep -f "^/bin/bash /bot.sh"')).split('\n');
   const earlier = await pids();
   await understudy('drill kill-programs --yes --target-seconds 120');
-  await untilWorking(second);
+  await logs.untilWorking(second);
   assert.deepEqual(
     (await pids()).filter((pid) => earlier.includes(pid)),
     [],
@@ -283,11 +255,11 @@ test("a check runs in a container, a timer's container follows the primary, and 
   await editSpec({ units: [...specUnits(more), { name: 'job.timer' }] });
   assert.match(await understudy('setup --yes'), /bots is protected/);
   assert.match(await understudy('rehearse'), /passed/);
-  await untilWorking(second, ['job']);
+  await logs.untilWorking(second, ['job']);
   await on(second, `kill -STOP $(pgrep -P "$(docker inspect -f '{{.State.Pid}}' warm-bot)")`);
-  await untilWorking(second);
+  await logs.untilWorking(second);
   await untilProtected();
-  await assertMoves(first, () => understudy(`switchover ${first}`));
-  await untilWorking(first, ['job']);
-  assert.ok((ticks(second, 'job').at(-1) ?? 0) < (ticks(first, 'job')[0] ?? 0));
+  await logs.assertMoves(first, () => understudy(`switchover ${first}`));
+  await logs.untilWorking(first, ['job']);
+  assert.ok((logs.ticks(second, 'job').at(-1) ?? 0) < (logs.ticks(first, 'job')[0] ?? 0));
 });
