@@ -85,11 +85,6 @@ reasons:
     meaning: A check unit has the wrong `Type` or another unsupported setting.
     remedy: Change the unit as the message says.
     repaired: { ground: reach }
-  GateIgnored:
-    meaning: An older node script refused a warm start because the program ignored its gate before.
-    remedy: See `IgnoresItsGate`.
-    repaired:
-      see: "`IgnoresItsGate`"
   NotAllowed:
     literal: true
     meaning: The node's installation does not cover this group, unit or path.

@@ -307,7 +307,6 @@ export const catalogue = {
   "not-connected": {"severity":"warning","setup":"warns","step":"If it must run exactly once, add it to spec.units, or name it with setup --unit UNIT."},
   "no-service": {"severity":"warning","setup":"warns","step":"If it must run exactly once, make it a service."},
   "outside-clients": {"severity":"warning","setup":"warns"},
-  "GateIgnored": {},
   "Converged": {},
   "PrimaryAlive": {},
   "AsRequested": {},

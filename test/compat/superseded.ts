@@ -12,6 +12,7 @@ export const superseded: Readonly<Record<string, string>> = {
   'reason ChangePutBack': 'ChangePutBack',
   'reason ChangeWithdrawn': 'ChangeWithdrawn',
   'reason FollowsStranger': 'FollowsStranger',
+  'reason GateIgnored': 'GateIgnored',
   'reason PrimaryTakenUp': 'PrimaryTakenUp',
   'reason SnapshotsDeleted': 'SnapshotsDeleted',
 };
