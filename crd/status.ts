@@ -145,6 +145,9 @@ const leaseSchema = z
         'How long after the lease has expired the units are killed. Absent: an older node script, which may take longer',
       ),
     closing: leaseClosingSchema.optional(),
+    findsNoRedis: flag(
+      "The watchdog cannot identify the node's Redis, so it would not close it when the lease expires",
+    ),
     runId: z.string().optional().describe('run_id of the Redis beside which the watchdog was last seen'),
   })
   .describe("The node's lease as last observed. Its watchdog stops the units in a network partition");
