@@ -36,8 +36,9 @@ type HostCheck = (
 
 const minVersion = [6, 2] as const;
 
-const noRedis: HostCheck = ({ name, redis, ports }) =>
+const noRedis: HostCheck = ({ name, redis, ports, isPortShared }) =>
   redis === undefined &&
+  isPortShared !== true &&
   ports.length < 2 && {
     reason: 'no-redis',
     message: `No Redis listens on ${name}. Start it, or install it as in docs/two-hosts.md.`,
@@ -50,6 +51,12 @@ const severalServers: HostCheck = ({ name, ports }, _hosts, rerun) =>
     message: `${name} has several Redis servers (ports ${ports.join(', ')}), and a group is about one. Say which port.`,
     on: theController,
     command: rerun('--port', String(ports[0])),
+  };
+
+const sharedPort: HostCheck = ({ name, ports, isPortShared }) =>
+  isPortShared === true && {
+    reason: 'several-redis',
+    message: `${name} has several Redis servers on port ${ports[0]}, each at another address, so the port does not say which one is meant. Give them different ports, or write the group's file yourself.`,
   };
 
 const answersPing = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
@@ -236,6 +243,7 @@ const otherChecks: readonly HostCheck[] = [
 const blockingChecks: readonly HostCheck[] = [
   noRedis,
   severalServers,
+  sharedPort,
   overriddenPassword,
   noAnswer,
   unusableTls,

@@ -64,6 +64,8 @@ export interface SurveyedHost {
   readonly ssh?: { readonly host: string; readonly port: number };
   /** The ports of the host's Redis servers, if the user has to choose one with --port. */
   readonly ports: readonly number[];
+  /** Several servers have its one port, each on other addresses of the network. None of them was surveyed. */
+  readonly isPortShared?: boolean;
   readonly redis: SurveyedRedis | undefined;
   /** Why the TLS options do not work with its Redis. */
   readonly tlsFault?: string;

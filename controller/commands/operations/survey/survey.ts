@@ -262,6 +262,7 @@ function hostOf(place: string, output: ScriptOutput): SurveyedHost {
     name,
     address: output.one('address') || given,
     ports,
+    ...(output.one('shared-port') !== undefined && { isPortShared: true }),
     redis: output.one('answer') === undefined ? undefined : redisOf(output, ports[0] ?? 0),
     sentinels: output.all('sentinel'),
     agents: output.all('agent'),
