@@ -2,11 +2,11 @@
 
 # The clients' address is held ready: it comes the moment that Redis here is the primary.
 expect_address() { # REDISUNIT
-  local unit answer redis_host redis_port
-  ask_here "$1" || :
+  local unit redis_host redis_port
+  locate_redis "$1" || :
   unit=$(sed -n 's/^unit \(understudy-address-.*\)/\1/p' "$root/etc/understudy/$group.conf" 2>/dev/null)
   [ -n "$unit" ] || refuse UnknownUnit "$group has no address here. Run understudy setup or, without the service: understudy node install --node NAME"
-  replace "$run/expects-address" "$redis_host $redis_port"
+  replace "$run/expects-address" "${redis_host:+$redis_host $redis_port}"
   permit "$unit" || unknown "cannot write to $run"
   systemd start --no-block -- "$unit" 2>/dev/null || unknown 'systemd does not answer'
 }

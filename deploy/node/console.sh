@@ -18,6 +18,7 @@ go_on_alone() {
   disarm
 }
 redis_refused() { # REPLY
+  [ -n "$redis_host" ] || refuse RedisRefused "the group's Redis unit does not listen on port $redis_port here. Start that unit, and try again"
   refuse RedisRefused "${1:-Redis does not answer}. If Redis needs a password, run this, type the password, and try again: read -r REDISCLI_AUTH; export REDISCLI_AUTH"
 }
 
@@ -69,7 +70,7 @@ data_age() { # $info: INFO replication
 # For root at the node's console, when the group was deleted while this node was away: its watch goes, and Redis takes
 # writes without a replica. The programs stay as they are.
 release() {
-  local redis_port answer redis_host
+  local redis_port answer redis_host=''
   no_lease_in_force 'If the group was deleted, try again in a minute.'
   log_in
   case $(ask_redis role) in
@@ -104,7 +105,7 @@ make_data_fit() {
 
 # For root at the node's console, when the controller is lost: this node is primary and runs the programs.
 take_over() {
-  local redis_port units patience="$patience" answer redis_host role
+  local redis_port units patience="$patience" answer redis_host='' role
   units=''
   [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   [ ! -r "$root/etc/understudy/$group.conf" ] || units=$(sed -n 's/^unit //p' "$root/etc/understudy/$group.conf")

@@ -4,14 +4,14 @@
 # Terms and shared globals: deploy/node/README.md.
 # Reads: $root, and $redis_client, the function that runs redis-cli as a given user (redis-client.sh).
 # Sets: no globals.
-# Borrows: find_redis (redis-client.sh) sets $redis_host. `bad` and `refuse` (reply.sh) print the verdict
+# Borrows: find_redis (redis-address.sh) sets $redis_host. `bad` and `refuse` (reply.sh) print the verdict
 #   "refused" and exit.
 
 # The command save-password. It replaces only an existing password file, only on a node whose controller uses
 # a database, and only with a password that this Redis accepts. With an empty password, it checks the first
 # two conditions and writes nothing. Returns 0, or exits with the verdict "refused".
 save_password() { # FILE_NAME REDIS_PORT; stdin: user and password
-  local file="$root/etc/understudy/$1" redis_port="$2" redis_host user='' password=''
+  local file="$root/etc/understudy/$1" redis_port="$2" redis_host='' user='' password=''
   case $1 in *[!A-Za-z0-9_.-]* | .*) bad 'the name of the file is not valid' ;; *password) ;; *) bad 'that is no password file' ;; esac
   [ -e "$root/etc/understudy/store-url" ] || refuse NotAllowed 'no controller with a database is set up here'
   { [ -f "$file" ] && [ ! -L "$file" ]; } || refuse NotAllowed "/etc/understudy/$1 is not a regular file"

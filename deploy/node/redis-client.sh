@@ -1,4 +1,4 @@
-# Sends commands to the Redis at $redis_host and $redis_port.
+# Sends commands to the Redis at $redis_host and $redis_port. find_redis (redis-address.sh) sets the address.
 
 redis_client=ask_by_cli
 # Where the credentials are, if not in $run.
@@ -43,6 +43,7 @@ ask_redis() { # COMMAND...: prints the reply, within a second
 ask_by_cli() { # USER COMMAND...
   local user="$1" cli=redis-cli
   shift
+  [ -n "$redis_host" ] || return 1
   # Until Redis has its first password, AUTH without a user fails, and redis-cli 6.2 then sends no command.
   [ -z "${REDISCLI_AUTH-}" ] || : "${user:=default}"
   set -- -h "$redis_host" -p "$redis_port" ${user:+--user "$user"} "$@"
@@ -65,16 +66,4 @@ is_aof_complete() { # INFO_PERSISTENCE
   for line in aof_rewrite_in_progress:0 aof_rewrite_scheduled:0 aof_last_bgrewrite_status:ok aof_last_write_status:ok; do
     case $1 in *"$newline$line"*) ;; *) return 1 ;; esac
   done
-}
-
-own_addresses() { $limiter 1 hostname -I 2>/dev/null; }
-# Keeps the address that is known unless Redis is found at another one.
-find_redis() { # $redis_host
-  local known="${redis_host:-127.0.0.1}"
-  for redis_host in 127.0.0.1 $(own_addresses); do
-    ask_redis ping >/dev/null
-    # 1: nothing listens there.
-    [ $? = 1 ] || return 0
-  done
-  redis_host=$known
 }

@@ -1,9 +1,9 @@
 # Queries and stops this node's Redis.
 
-# What Redis says of its replication, asked on its own machine: $answer
-ask_here() { # UNIT
+# Sets $redis_host and $redis_port. Returns non-zero if the Redis of this unit is not found.
+locate_redis() { # UNIT
   local pid title
-  answer='' redis_port=''
+  redis_host='' redis_port=''
   [ ! -r "$run/terms" ] || read -r _ _ redis_port _ <"$run/terms" || :
   if [ -z "$redis_port" ]; then
     # Redis shows where it listens in its title: redis-server 127.0.0.1:6379
@@ -13,12 +13,18 @@ ask_here() { # UNIT
     redis_port=${title##*:}
     redis_port=${redis_port%%[!0-9]*}
   fi
-  [ -n "$redis_port" ] || return 1
-  for redis_host in 127.0.0.1 $(own_addresses); do
-    answer=$(ask_redis info replication 9>&-)
-    # 1: nothing listens there.
-    [ $? = 1 ] || break
-  done
+  [ -n "$redis_port" ] && find_redis "$1"
+}
+# Prints "HOST PORT" for the holder of the virtual IP (programs/understudy-address.sh), or fails.
+print_redis_endpoint() {
+  local unit='' redis_host redis_port
+  find_redis_unit && locate_redis "$unit" && echo "$redis_host $redis_port"
+}
+# What Redis says of its replication, asked on its own machine: $answer
+ask_here() { # UNIT
+  answer=''
+  locate_redis "$1" || return 1
+  answer=$(ask_redis info replication 9>&-) || :
 }
 # Whether it works: a Redis that the controller cannot reach may still take writes from programs here.
 works_here() { # UNIT

@@ -327,6 +327,8 @@ export interface LeaseView {
    * The watchdog stops a primary that it cannot make refuse writes. Absent: an older script, which leaves it writable.
    */
   readonly stopsRedis?: boolean;
+  /** The server on Redis's port is not known to be that of Redis's unit, so the watchdog leaves it alone. */
+  readonly findsNoRedis?: boolean;
 }
 
 /** A preserved snapshot on the disk of a node's host. */

@@ -98,6 +98,8 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)
     return `its watchdog may not have stopped it: ${missing} does not answer either, and as its replica may keep its lease alive`;
+  if (from.recorded?.lease?.findsNoRedis === true)
+    return 'it may still accept writes: its watchdog could not identify its Redis';
   if (cannotBeClosed(from))
     return 'it may still accept writes: its Redis turned new connections away, and its watchdog cannot stop that Redis';
   return mayWriteAfterExpiry(from)

@@ -112,6 +112,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Word
  */
 function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
+  if (node.recorded?.lease?.findsNoRedis === true) return unidentifiedRedis(group, node);
   const unreachable = missingNode(othersThan(group.nodes, node));
   if (unreachable !== undefined) {
     return worded({
@@ -137,6 +138,18 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   return worded({ reason: Reason.FencingMissing, fact, why, step });
 }
 
+function unidentifiedRedis({ spec }: GroupFacts, node: NodeFacts): Finding {
+  const { name } = node;
+  return worded({
+    reason: Reason.FencingMissing,
+    subject: name,
+    fact: `The watchdog on ${name} cannot identify a server on Redis's port as that of ${spec.redis.unit}.`,
+    why: `It closes no other server, so if ${name}'s machine failed or were cut off, the failover would wait for an operator.`,
+    step: 'Run Redis as that unit, and give a Redis in a container a port of its own.',
+    more: say`To see what listens there, run on ${name}: ${runOn(name, 'ss', '-ltnp')}`,
+  });
+}
+
 function rejectionTexts({ redis, data }: NodeFacts): readonly [problem: string, remedy: string] {
   if (data !== undefined)
     return ['turns new connections away', 'Raise maxclients, or close leaked connections.'];
@@ -154,7 +167,7 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   if (lease === undefined || closing === undefined || !hasWatchdog(node) || host.state !== 'answers')
     return undefined;
   if (node.lastSeen?.refusesAlone === true || group.spec.failover.fencing === 'BestEffort') return undefined;
-  if (isDependable(node.powerFence)) return undefined;
+  if (isDependable(node.powerFence) || lease.findsNoRedis === true) return undefined;
   const [problem, remedy] = rejectionTexts(node);
   const fact = `Redis on ${name} ${problem}, so a failover cannot rely on its write fence.`;
   const reason = Reason.WriteFenceUnproven;

@@ -191,9 +191,11 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   if (lease === undefined) return undefined;
   const { state, refusesAll, killAfterSeconds } = lease;
   const runId = state === 'absent' ? undefined : (data?.runId ?? recorded?.lease?.runId);
+  // While Redis is down, the watchdog finds none anyway.
+  const findsNoRedis = lease.findsNoRedis && (data !== undefined || recorded?.lease?.findsNoRedis);
   return withFields<NonNullable<NodeStatus['lease']>>(
     { state, seconds: leaseSecondsOnRecord(group, node, lease) },
-    { refusesAll: refusesAll || undefined, killAfterSeconds, runId },
+    { refusesAll: refusesAll || undefined, killAfterSeconds, runId, findsNoRedis },
   );
 }
 

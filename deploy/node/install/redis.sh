@@ -2,12 +2,12 @@
 
 # stdin: "redis PORT", then the credentials as read_login takes them.
 release_redis() {
-  local kind redis_port redis_host=127.0.0.1
+  local kind redis_port redis_host=''
   read -r kind redis_port || return 0
   [ "$kind" = redis ] || return 0
   (umask 077 && read_login)
   # Redis may be down, which must not stop the uninstallation.
-  { find_redis && restore_replication; } || :
+  { find_redis "$redis" && restore_replication; } || :
   open_assigned_primary || :
   [ -z "$resets" ] || reset_redis ||
     say "warning: Redis is down or refused a command. Set these yourself:$resets. Then delete its users ${guard_prefix}NAME"

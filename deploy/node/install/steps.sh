@@ -24,6 +24,7 @@ install_all() { # REDISUNIT DATADIR UNIT...
   done
   command -v redis-cli >/dev/null 2>&1 || command -v valkey-cli >/dev/null 2>&1 ||
     die "redis-cli is missing: install it (package redis-tools, or redis on RHEL)"
+  command -v ss >/dev/null 2>&1 || die "ss is missing: install it (package iproute2, or iproute on RHEL)"
   need_known "$redis" "$@"
   refuse_second_group
   check_timers "$@"

@@ -70,6 +70,8 @@ find_lasting_facts() { # REDISUNIT UNIT...
   need service "${1-}" 'the unit of Redis'
   probed=$* strange='' unguarded=''
   allowed redis-unit "$1" || strange=" $1"
+  # Without a conf, find_redis (redis-address.sh) has no other source for the unit.
+  [ "$mode" = forced ] || [ ! -d "$run" ] || [ -s "$run/redis-unit" ] || note redis-unit "$1"
   shift
   need_units "$@"
   for unit; do
@@ -134,6 +136,7 @@ observe() { # FINDER WORD... [--lease WORD...]
     refusing_pid=none
     [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :
     [ "$refusing_pid" != "$watch_pid" ] || lease="$lease refuses-all"
+    ! { read -r word <"$run/finds-no-redis"; } 2>/dev/null || [ "$word" != "$watch_pid" ] || lease="$lease finds-no-redis"
     # It stops a Redis that it cannot close. Without programs, only the start record tells it that this is the
     # primary.
     started_pid=none

@@ -129,10 +129,11 @@ ask_role() {
 # Before a planned move this host is told that it will be next (expect-address): then the address comes with the role.
 is_expected() { [ -e "$run/expects-address" ]; }
 await_role() {
-  local asked host port
-  asked=0
-  while is_expected && read -r host port <"$run/expects-address"; do
-    case $(ask_role) in master*) return ;; esac
+  local asked=0 host='' port role
+  read -r host port <"$run/expects-address" || :
+  while is_expected; do
+    read_role
+    case $role in master*) return ;; esac
     asked=$((asked + 1))
     # A move takes a moment. After that, the controller may have died.
     if [ $asked -lt 500 ]; then sleep 0.002; else sleep 0.5; fi
@@ -183,32 +184,19 @@ remove() {
 }
 # If this hangs, the address ends by itself within 8 s. So systemd starts it again when it has heard nothing for 7 s.
 still_here() { systemd-notify WATCHDOG_USEC=7000000 WATCHDOG=1 2>/dev/null || :; }
-# Without a lease nobody has written down the port. Redis shows it in its title: redis-server 127.0.0.1:6379
-find_port() {
-  local unit pid title
-  if [ -r "$run/terms" ]; then
-    read -r _ _ port _ <"$run/terms"
-  else
-    unit=$(sed -n 's/^redis-unit //p' "/etc/understudy/$group.conf")
-    pid=$(systemctl show --property=MainPID -- "$unit")
-    title=$(tr '\0' ' ' <"/proc/${pid#*=}/cmdline")
-    port=${title##*:}
-    port=${port%%[!0-9]*}
-  fi 2>/dev/null
+# Sets $host and $port. The node script knows which server on this machine is the group's Redis.
+locate_redis() {
+  local found
+  found=$(timeout 3 "${0%/*}/understudy-node" locate-redis "$group" 2>/dev/null) || return 1
+  host=${found% *} port=${found#* }
 }
-# What Redis here says of its role; nothing while it does not answer, or its password is unknown.
-role() {
-  local tries said host
-  find_port
-  [ -n "$port" ] || return 0
-  tries=0
-  for host in 127.0.0.1 $(hostname -I 2>/dev/null); do
-    said=$(ask_role)
-    tries=$((tries + 1))
-    # One that hangs costs a second each time, and the address must be renewed.
-    { [ -z "$said" ] && [ $tries -lt 4 ]; } || break
-  done
-  printf '%s' "${said%%[!a-z]*}"
+# Sets $role to what Redis here says of its role; to nothing while it does not answer, or its password is unknown.
+read_role() {
+  role=''
+  [ -n "$host" ] || locate_redis || return 0
+  role=$(ask_role)
+  # Redis may come back at another address.
+  [ -n "$role" ] || host=''
 }
 case $verb in
   ask)
@@ -226,12 +214,13 @@ case $verb in
     know_login
     ! is_expected || { (await_role) && add "$@" && announce "$@"; }
     for pause in 0.2 0.2 0.2 0.2; do sleep "$pause"; announce "$@"; done
-    turn=0
+    turn=0 host=''
     while sleep 1; do
       know_login
       # The controller may have died in the middle of a move: a host whose Redis is a replica removes the address by itself, for
       # good. That Redis may end then, or come back with its old role.
-      case $(role) in slave) reset_connections "$@" && remove "$@" && exit ;; esac
+      read_role
+      case $role in slave*) reset_connections "$@" && remove "$@" && exit ;; esac
       present='' missing=''
       for address; do
         if is_there "$address"; then present="$present $address"; else missing="$missing $address"; fi

@@ -19,7 +19,7 @@
 #               the start record, from read_record (record.sh). A - means none: $own_user is - with the resync
 #               guard off, $primary on the primary itself, and $named_peers without peers
 #   $redis_host, $login_folder
-#               the address and credentials for ask_redis; find_redis sets the first (redis-client.sh)
+#               the address and credentials for ask_redis; find_redis sets the first (redis-address.sh)
 #   $directives the config, as read_config (redis-config.sh) prints it: FILE LINE ORIGIN NAME ARGUMENT...
 #   $options, $config_root
 #               Redis's options, and the prefix of its config path; stage_config (config.sh) changes both

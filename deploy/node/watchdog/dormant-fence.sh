@@ -75,7 +75,7 @@ keep_fence_waker() {
     note wakes-fence ''
     stand_in_for_waker
     pause 1
-    find_redis
+    track_redis
   done
 }
 

@@ -24,10 +24,11 @@ has_time() { # HUNDREDTHS
 
 # Looks up every 30 s what may be unavailable once the lease has expired. Fails unless it has just done all of that.
 learn() { # UNIT...
-  has_time $slow_work_margin && hundredths "$up" && [ "$hundredths" -ge "$learn_at" ] || return 1
+  has_time $slow_work_margin && hundredths "$up" || return 1
+  [ "$hundredths" -ge "$learn_at" ] || { [ -n "$redis_host" ] || track_redis; return 1; }
   learn_at=$((hundredths + 3000))
   note learned ''
-  find_redis
+  track_redis
   ! has_time $lookup_margin || learn_addresses
   learn_origins
   has_time $lookup_margin && learn_aliases "$@"
@@ -99,8 +100,8 @@ watch_once() { # $interval: the pause (s) before the next check
   interval=$seconds
 }
 watch() {
-  local limiter=within patience=1 aliases='' stop_accepted close_failed interval logged_stop='' terms=''
-  local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 resume_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
+  local limiter=within patience=1 aliases='' stop_accepted close_failed interval logged_stop='' terms='' redis_port
+  local state=none redis_host='' learn_at=0 readmit_at=0 resume_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"
@@ -108,6 +109,7 @@ watch() {
   read -r terms _ <"$run/terms"
   note started "$$ $terms"
   within 0.5 raise_priority
+  read -r _ _ redis_port _ <"$run/terms" && track_redis
   [ ! -x "$root/bin/bash" ] || keep_fence_waker &
   while [ -r "$run/terms" ]; do
     watch_once

@@ -46,11 +46,17 @@ log_closed_redis() {
   log "Redis refuses writes: this node's lease has expired and no replica is connected, so another node may have taken over." \
     "It accepts them again when the controller or a replica is back. If the controller is lost and no other node is primary, run: sh $0 take-over $group"
 }
+# find_redis for the watchdog. $run/finds-no-redis tells probes that the port has a server which it may not
+# close, so that no failover relies on this lease. The status is unused.
+track_redis() {
+  find_redis
+  if [ $? = 2 ]; then note finds-no-redis "$$"; elif [ -s "$run/finds-no-redis" ]; then true >"$run/finds-no-redis"; fi
+}
 # Redis may be full or slow, reject the credentials, or listen on another address than the watchdog knows.
 close_or_stop_redis() {
   local answered
   ! by_waker refuse_writes || return 0
-  find_redis
+  track_redis
   refuse_writes
   # A Redis that answers neither accepts no write for now, and the waker can close it afterwards.
   case $? in 0) return 0 ;; 124) ! has_waker $$ || return 1 ;; esac

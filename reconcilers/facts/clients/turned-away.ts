@@ -59,11 +59,13 @@ export function watchdogAccessNow(
 /**
  * Says how the watchdog can end the writes of a Redis that may reject its connection: by stopping it, or not at all. A
  * failover then waits longer, or cannot rely on the lease. undefined: Redis accepts connections, so CONFIG SET will do.
+ * A watchdog that cannot identify Redis can do neither.
  */
 export function closingOf(
   { recorded, memory }: NodeFacts,
   access: WatchdogAccess = memory,
 ): LeaseClosing | undefined {
+  if (recorded?.lease?.findsNoRedis === true) return 'impossible';
   const known = recorded?.lease?.closing;
   const { turnsAway = known !== undefined, stopsRedis = known === 'byStop' } = access;
   if (!turnsAway) return undefined;

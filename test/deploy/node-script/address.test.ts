@@ -40,7 +40,6 @@ const commands: Readonly<Record<string, string>> = {
   *' to '*) grep -F "$7/" "$state/addresses" | sed 's/.*/2: eth0 inet & scope global/' ;;
 esac`,
   perl: ':',
-  ss: ':',
   hostname: ':',
   sleep: `echo "sleep $1" >>"$state/log"
 slept=$(grep -c '^sleep' "$state/log")
@@ -62,6 +61,11 @@ async function hold(stage: NodeStage, there = `${ip}\n`, also: readonly string[]
     .replaceAll(/"\/(etc|proc)\//g, `"${stage.root}/$1/`);
   await stage.put('holder', here);
   await chmod(join(stage.folder, 'holder'), 0o755);
+  await stage.put(
+    'understudy-node',
+    `#!/bin/sh\nUNDERSTUDY_ROOT='${stage.root}' UNDERSTUDY_PATH='${stubs}' exec sh '${stage.script}' "$@"\n`,
+  );
+  await chmod(join(stage.folder, 'understudy-node'), 0o755);
   const { stderr } = await stage.execute('holder', ['hold', group, 'eth0', ip, ...also]);
   assert.equal(stderr, '');
   return (await stage.called()).filter((line) => /^(sleep|ip)/.test(line));

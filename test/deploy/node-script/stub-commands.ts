@@ -80,6 +80,13 @@ case $* in
   *'config get min-replicas-to-write') echo min-replicas-to-write; cat "$state/min-replicas" ;;
 esac`;
 
+/** Prints the file `listeners`. Without it, the main process of Redis's unit listens where `redis-cli` finds it. */
+const ss = `
+[ ! -e "$state/listeners" ] || exec cat "$state/listeners"
+here=$(cat "$state/listens" 2>/dev/null || echo 0.0.0.0)
+pid=$(cat "$state/units/redis-server.service/MainPID" 2>/dev/null)
+echo "LISTEN 0 511 $here:\${2##*:} *:* users:((\\"redis-server\\",pid=\${pid:-1},fd=6))"`;
+
 /** A pause lasts no time, but moves the uptime; then comes what \`after\` has for that moment (in hundredths). */
 const sleep = `
 root=$state/../root
@@ -103,6 +110,7 @@ export const stubCommands: Readonly<Record<string, string>> = {
   systemctl: begin + systemctl,
   'systemd-run': begin + systemdRun,
   'redis-cli': begin + redisCli,
+  ss: begin + ss,
   sleep: begin + sleep,
   renice: `${begin}echo "$*" >>"$state/reniced"`,
   getent: `${begin}echo "getent $*" >>"$state/log"; cat "$state/hosts" 2>/dev/null || exit 2`,

@@ -176,10 +176,11 @@ function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const waking = flags.includes('wakes-fence') ? { wakesFence: true } : {};
   const stranded = flags.includes('stranded') ? { isStranded: true } : {};
   const stop = flags.includes('stops-redis') ? { stopsRedis: true } : {};
+  const search = flags.includes('finds-no-redis') ? { findsNoRedis: true } : {};
   const seconds = /^kills-after=(\d+)$/.exec(flags.at(-1) ?? '')?.[1];
   const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
   const longFlag = flags.find((flag) => flag.startsWith('long='));
   const long = longFlag === undefined ? {} : { isLong: longFlag !== 'long=no' };
   if (optionsHash === undefined || optionsHash === '-') return { state };
-  return { state, optionsHash, ...waking, ...refusal, ...stranded, ...stop, ...long, ...kill };
+  return { state, optionsHash, ...waking, ...refusal, ...stranded, ...stop, ...search, ...long, ...kill };
 }
