@@ -32,7 +32,9 @@ const networkAddress = checkText(
 /** The virtual IP, which only the primary's host has. */
 export const addressSpec = z.strictObject({
   ip: networkAddress
-    .describe('The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added.')
+    .describe(
+      "The virtual IP in CIDR notation. An IPv4 address in a network of the node is added as /32, so that it never becomes the interface's primary address. In any other network, its length adds a route.",
+    )
     .meta({ example: '10.92.3.30/32' }),
   also: z
     .array(networkAddress.meta({ example: 'fd00::30/128' }))

@@ -5,6 +5,8 @@
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 verb=$1 group=$2 run=/run/understudy/$2 interface=$3
 shift 3
+newline='
+'
 # Not from /sys: in a container that may be another's.
 know_link() {
   local link
@@ -63,19 +65,57 @@ has_lease() {
   { read -r long <"$run/long-lease" && read -r up _ <"/proc/uptime" && [ "$long" -gt "${up%.*}${up#*.}" ]; } 2>/dev/null ||
     { read -r _ extended <"$run/extended" && read -r up _ <"/proc/uptime" && [ "$extended" -gt "${up%.*}${up#*.}" ]; } 2>/dev/null
 }
-# It is never the source of a connection that this host makes. Of a host that is frozen the kernel would go on answering for
-# it: so it takes the address away soon after the lease, unless that is renewed. The first one counts: a network may lack IPv6.
+# Without this, the kernel removes every address of a network together with the first one, which may be ours.
+keep_secondaries() { echo 1 2>/dev/null >"/proc/sys/net/ipv4/conf/$interface/promote_secondaries" || :; }
+# Returns 0 if the network of one of these IPv4 addresses contains the other.
+share_network() { # IP/LENGTH IP/LENGTH
+  local IFS=./ length
+  set -- $1 $2
+  length=$(($5 < ${10:-32} ? $5 : ${10:-32}))
+  [ $(((($1 ^ $6) << 24 | ($2 ^ $7) << 16 | ($3 ^ $8) << 8 | ($4 ^ $9)) >> (32 - length))) = 0 ]
+}
+# The virtual IPs in whose network this machine has had an address of its own.
+shared=''
+# Adds to $batch what keeps an IPv4 address from being the interface's primary address, which the kernel would
+# use as the source of connections. Sets $placed to the address as it must be added. In a network of the
+# machine that is with /32, so that it brings no route. After a restart of the network it may stand before the
+# machine's own address, and is then added anew.
+place() { # IP/LENGTH
+  local ip="${1%/*}" family other flags held='' has_own=no is_ahead=no
+  while read -r _ _ family other flags; do
+    case $family:$other:$flags in
+      "inet:$ip/"*) held="$held $other" ;;
+      # The virtual IP of another group.
+      inet:*deprecated*) ;;
+      inet:*'scope global'*)
+        case "$shared " in *" $ip "*) ;; *) ! share_network "$1" "$other" || shared="$shared $ip" ;; esac
+        case $has_own:$held:$flags in *secondary*) ;; 'no: '*) is_ahead=yes ;; esac
+        has_own=yes
+        ;;
+    esac
+  done <<END
+$(ip -o address show dev "$interface")
+END
+  case "$shared " in *" $ip "*) placed=$ip/32 ;; *) placed=$1 ;; esac
+  for other in $placed $held; do [ "${other#*/}" = 32 ] || keep_secondaries; done
+  for other in $held; do
+    [ "$other $is_ahead" = "$placed no" ] || batch="${batch}address del $other dev $interface$newline"
+  done
+}
+# Without a preferred lifetime, an IPv6 address is never the source of a connection. The kernel of a frozen host would go on
+# answering for the address, so it expires soon after the lease. The first address counts: a network may lack IPv6.
 add() {
-  local left how address deadline=3 lifetime
+  local left how address deadline=3 lifetime placed batch=''
   left=$(lease_left)
   # No later than the watchdog would kill a program.
   [ ! -r "$run/terms" ] || read -r _ deadline _ <"$run/terms"
   case $deadline in 2) lifetime=6 ;; *) deadline=3 lifetime=8 ;; esac
   [ $((${left:-0} + deadline)) -le $lifetime ] || lifetime=$((left + deadline))
   for address; do
-    case $address in *:*) how=nodad ;; *) how='' ;; esac
-    echo "address replace $address dev $interface $how valid_lft $lifetime preferred_lft 0"
-  done | ip -force -batch - 2>/dev/null || is_there "$1" || exit 1
+    case $address in *:*) how=nodad placed=$address ;; *) how='' && place "$address" ;; esac
+    batch="${batch}address replace $placed dev $interface $how valid_lft $lifetime preferred_lft 0$newline"
+  done
+  printf %s "$batch" | ip -force -batch - 2>/dev/null || is_there "$1" || exit 1
 }
 # Asks the network which other machine has the address, and prints "IP MAC". It asks as nobody, so that no cache changes.
 ask_network() { # IP/LENGTH…
@@ -176,6 +216,7 @@ remove() {
     held="$held${set:+ $set}"
   done
   [ -n "$held" ] || return 0
+  for set in $held; do case $set in *:* | */32) ;; *) keep_secondaries ;; esac; done
   # The end of the unit may remove it at the same moment.
   {
     for set in $held; do linger "$set"; done

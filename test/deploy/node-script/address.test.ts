@@ -11,6 +11,7 @@ const holder = readFileSync(
   'utf8',
 );
 const ip = '10.92.3.30/32';
+const own = '10.92.3.27/24';
 
 /** The addresses of eth0 are the lines of a file. Time passes only while the script sleeps, for a few seconds. */
 const commands: Readonly<Record<string, string>> = {
@@ -48,7 +49,7 @@ slept=$(grep -c '^sleep' "$state/log")
 };
 
 /** Holds the address, and gives what was done until then: sleeps and removals. */
-async function hold(stage: NodeStage, there = `${ip}\n`, also: readonly string[] = []): Promise<string[]> {
+async function hold(stage: NodeStage, there = `${ip}\n`, held: readonly string[] = [ip]): Promise<string[]> {
   for (const [name, text] of Object.entries(commands))
     await stage.command(name, `#!/bin/sh\nstate=$(dirname "$0")/../state\n${text}\n`);
   await stage.put('state/addresses', there);
@@ -66,7 +67,7 @@ async function hold(stage: NodeStage, there = `${ip}\n`, also: readonly string[]
     `#!/bin/sh\nUNDERSTUDY_ROOT='${stage.root}' UNDERSTUDY_PATH='${stubs}' exec sh '${stage.script}' "$@"\n`,
   );
   await chmod(join(stage.folder, 'understudy-node'), 0o755);
-  const { stderr } = await stage.execute('holder', ['hold', group, 'eth0', ip, ...also]);
+  const { stderr } = await stage.execute('holder', ['hold', group, 'eth0', ...held]);
   assert.equal(stderr, '');
   return (await stage.called()).filter((line) => /^(sleep|ip)/.test(line));
 }
@@ -142,12 +143,39 @@ onShells('the holder of the address', (stage) => {
       assert.match((await stage().get('state/added')) ?? '', new RegExp(` valid_lft ${seconds} `));
     });
 
+  for (const [what, given, before, after] of [
+    ["adds it as /32 in the machine's network", '10.92.3.30/24', [own], [own, ip]],
+    ['does so in a part of that network too', '10.92.3.30/28', [own], [own, ip]],
+    ['keeps its length in another network', '10.92.4.30/24', [own], [own, '10.92.4.30/24']],
+    ["moves it behind the machine's own address", ip, [ip, own], [own, ip]],
+    [
+      "replaces one that has become the network's primary address",
+      '10.92.3.30/24',
+      ['10.92.3.30/24', own],
+      [own, ip],
+    ],
+  ] as const)
+    it(what, async () => {
+      await stage().put(`root/run/understudy/${group}/terms`, 'abc 5 6379 - unit\n');
+      await stage().put('state/role', 'master\n');
+      const done = await hold(stage(), `${before.join('\n')}\n`, [given]);
+      assert.equal(await stage().get('state/addresses'), `${after.join('\n')}\n`);
+      assert.equal(done.filter((line) => line.startsWith('ip')).length, before.length - 1);
+    });
+
+  it("keeps the network's other addresses when it removes one with a length", async () => {
+    await stage().put(`root/run/understudy/${group}/terms`, 'abc 5 6379 - unit\n');
+    await stage().put('state/role', 'slave\n');
+    await hold(stage(), `10.92.3.30/24\n${own}\n`);
+    assert.equal(await stage().get('root/proc/sys/net/ipv4/conf/eth0/promote_secondaries'), '1\n');
+  });
+
   it('goes on with IPv4 where the network has no IPv6', async () => {
     const ip6 = 'fd00::30/128';
     await stage().put(`root/run/understudy/${group}/terms`, 'abc 5 6379 - unit\n');
     await stage().put('state/role', 'master\n');
     await stage().put('state/refused', `${ip6}\n`);
-    const done = await hold(stage(), `${ip}\n`, [ip6]);
+    const done = await hold(stage(), `${ip}\n`, [ip, ip6]);
     assert.equal(done.filter((line) => line.startsWith('sleep')).length, 12);
     assert.equal(readFileSync(join(stage().folder, 'state/addresses'), 'utf8'), `${ip}\n`);
   });
