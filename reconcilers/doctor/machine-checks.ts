@@ -1,5 +1,7 @@
 import { runOn } from '../facts/advice.ts';
+import { redisUnitOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
+import { isRedisKnownToRun } from '../facts/process-evidence.ts';
 import { opensWithoutPassword } from '../facts/redis-command.ts';
 import { redisProblem } from '../facts/why-unusable.ts';
 import { outdatedScript } from '../findings/node-setup.ts';
@@ -96,7 +98,7 @@ const unreachablePeer: MachineCheck = ({ facts: { name }, machine }, { nodes, gr
   const { name: peer, spec, redis, host } = other.facts;
   const fact = `${name} cannot connect to Redis on ${peer}: it could not replicate from there.`;
   const address = spec?.redis.host ?? peer;
-  const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
+  const isRunning = redisUnitOn(host)?.state === 'running' && isRedisKnownToRun(host);
   const isLoopbackOnly = other.settings.bind?.split(' ').every((word) => /^-?(127\.|::1$)/.test(word));
   if (isLoopbackOnly ?? (isRunning && redis.state === 'refused'))
     return {

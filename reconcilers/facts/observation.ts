@@ -244,6 +244,8 @@ export interface UnitView {
   readonly restarts: number;
   /** Identifies its main process. A different value means that the unit has restarted. */
   readonly mainPid?: number;
+  /** It is `running` without a main process, as behind an init script, and stays so when Redis exits. */
+  readonly isUntracked?: boolean;
   /** It is `starting`, but has no process yet: its start waits for another unit. */
   readonly isQueued?: boolean;
   /** The age (s) of its main process, where the host knows. */

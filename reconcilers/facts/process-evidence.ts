@@ -24,6 +24,10 @@ export function processEvidence(host: HostView): ProcessEvidence | undefined {
     : unitEvidence(host.redisUnit);
 }
 
+/** Whether the host sees the process of Redis. An active unit alone does not show that. */
+export const isRedisKnownToRun = (host: HostView): boolean =>
+  processEvidence(host) === 'processThere' && redisUnitOn(host)?.isUntracked !== true;
+
 export function hasUnitEnded(host: HostView): boolean {
   const says = processEvidence(host);
   return says === 'crashed' || says === 'stoppedCleanly';

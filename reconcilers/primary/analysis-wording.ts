@@ -4,6 +4,7 @@ import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { HostView } from '../facts/observation.ts';
+import { isRedisKnownToRun } from '../facts/process-evidence.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { redisProblem } from '../facts/why-unusable.ts';
 import { type Wording, worded } from '../facts/wording.ts';
@@ -72,14 +73,14 @@ const texts = {
     fact: `Redis on ${name} has ended.`,
     why: 'Its port is closed, and its replicas have lost contact.',
   }),
-  portClosed: ({ name }) => ({
-    fact: `Redis on ${name} accepts no connections, though it is running.`,
+  portClosed: ({ name, host }) => ({
+    fact: `Redis on ${name} accepts no connections${isRedisKnownToRun(host) ? ', though it is running' : ''}.`,
   }),
   busyCommand: ({ name }) => ({
     fact: `Redis on ${name} has been busy with one command for too long and answers nobody.`,
   }),
-  hung: ({ name }) => ({
-    fact: `Redis on ${name} is running, but answers neither the controller nor its replicas.`,
+  hung: ({ name, host }) => ({
+    fact: `Redis on ${name} ${isRedisKnownToRun(host) ? 'is running, but ' : ''}answers neither the controller nor its replicas.`,
   }),
   hostDown,
   allUnreachable,

@@ -12,7 +12,7 @@ import { redisLog } from '../facts/causes/redis-log.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { type RedisView, redisUnitOn } from '../facts/observation.ts';
+import { type RedisView, redisUnitOn, type UnitView } from '../facts/observation.ts';
 import { endedUnit, processEvidence } from '../facts/process-evidence.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
@@ -209,11 +209,13 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   return unit.result === 'timeout' ? worded({ why, step }) : step;
 }
 
-/** Explains a port that gives no answer, although its host reports that Redis runs as `unit`. */
-export const whyRunningIsUnreachable = (redis: RedisView, unit: string): string =>
-  redis.state === 'silent' && redis.detail === undefined
+/** Explains a port that gives no answer, although its host reports that Redis's unit is active. */
+export function whyRunningIsUnreachable(redis: RedisView, { name, isUntracked }: UnitView): string {
+  if (isUntracked === true) return `${name} has no main process, so systemd cannot tell whether Redis runs.`;
+  return redis.state === 'silent' && redis.detail === undefined
     ? 'Its machine answers, so Redis hangs or a firewall drops its packets.'
-    : `Yet ${unit} is active there.`;
+    : `Yet ${name} is active there.`;
+}
 
 /** Advises on an unreachable standby. Its data comes from the primary, so a restart of Redis is safe to suggest. */
 export function howToReach(
@@ -234,11 +236,14 @@ export function howToReach(
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = redisUnitOn(host);
   if (unit?.state !== 'running' || spec?.local !== undefined) return undefined;
-  const why = whyRunningIsUnreachable(redis, unit.name);
+  const why = whyRunningIsUnreachable(redis, unit);
+  const restart = runOn(name, 'systemctl', 'restart', unit.name);
+  if (unit.isUntracked === true)
+    return worded({ why, step: say`If Redis has ended or hangs, run there: ${restart}` });
   if (redis.state === 'refused')
     return worded({ why, step: 'If this lasts, check bind, port and the firewall.' });
   if (redis.state !== 'silent' || redis.detail !== undefined) return undefined;
-  const step = say`If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
+  const step = say`If it hangs, run there: ${restart}`;
   return worded({ why, step });
 }
 

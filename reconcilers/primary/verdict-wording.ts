@@ -50,8 +50,11 @@ export function unreachableAdvice(group: GroupFacts, { name, redis, host }: Node
   const unit = redisUnitOn(host);
   if (unit?.state === 'running')
     return worded({
-      why: whyRunningIsUnreachable(redis, unit.name),
-      step: 'Check the network and the firewall in front of its port, and whether Redis hangs.',
+      why: whyRunningIsUnreachable(redis, unit),
+      step:
+        unit.isUntracked === true
+          ? `Check on ${name} whether Redis has ended or hangs, and the network in front of its port.`
+          : 'Check the network and the firewall in front of its port, and whether Redis hangs.',
       more: redis.state === 'silent' ? hangAdvice(group, name) : undefined,
     });
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.

@@ -16,7 +16,7 @@
 # Borrows: `nth N WORD...` (systemd.sh) sets $word to the Nth word, unit_processes (units/cgroups.sh) sets
 #   $pids to a unit's processes, and add_last_exit (units/exits.sh) adds to $blocks.
 
-shown_properties=Id,LoadState,ActiveState,SubState,Result,Job,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
+shown_properties=Id,LoadState,ActiveState,SubState,Result,Job,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit,ExecMainCode,ExecMainStatus,WantedBy
 
 # Sets the variables listed above. Exits with the verdict "unknown" if systemd does not answer.
 ask_for_states() { # REDISUNIT UNIT...

@@ -11,7 +11,7 @@
 # ROLE" (journal.sh). Each item has a line of its own. "The proof" below is the second file.
 #
 # Terms and shared globals: deploy/node/README.md.
-# Reads: $run, $lib, $newline, $info, and SERVICE_RESULT, EXIT_CODE and EXIT_STATUS from systemd.
+# Reads: $run, $lib, $newline, $info, and EXIT_CODE and EXIT_STATUS from systemd.
 # Sets: $history and $storage (take_clean_stop), and $info and $value through is_loaded.
 # Borrows: field (readmission.sh) and setting (redis-client.sh) set $value, and store (record.sh) writes a
 #   file in $lib/start.
@@ -73,7 +73,8 @@ after_redis_stop() {
   # An RDB from before the stop shows that Redis did not save.
   case $storage in rdb\ *) [ ! "$run/last-state" -nt "${storage#* }" ] || files='' ;; esac
   rm -f "$run/last-state"
-  [ "${SERVICE_RESULT-} ${EXIT_CODE-} ${EXIT_STATUS-}" = 'success exited 0' ] && [ -n "$files" ] &&
+  # Only the exit of Redis counts. The unit's result also shows a failed ExecStop=.
+  [ "${EXIT_CODE-} ${EXIT_STATUS-}" = 'exited 0' ] && [ -n "$files" ] &&
     store clean-stop "${position%% *}$newline$storage$newline$files" && state=clean
   with_record_lock append_entry "stop $position $state"
 }

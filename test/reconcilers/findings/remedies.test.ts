@@ -61,6 +61,13 @@ test('a closed port of a running Redis points to bind and port', () => {
   assert.match(aboutStandby({ redis: { state: 'refused' } }), /is active there.*bind, port/);
 });
 
+test('a closed port behind an init script is not blamed on the firewall', () => {
+  const redisUnit = { ...plainUnit('redis-server.service', 'running'), isUntracked: true };
+  const said = aboutStandby({ redis: { state: 'refused' }, host: machine('stopped', { redisUnit }) });
+  assert.match(said, /systemd cannot tell whether Redis runs.*systemctl restart redis-server\.service$/);
+  assert.doesNotMatch(said, /firewall/);
+});
+
 test('a Redis that a person stopped on a local host is explained, and one that the controller starts is not', () => {
   const spec = { nodes: simSpec(['ct100', 'ct101']).nodes };
   const unit = plainUnit('redis-server.service', 'stopped');

@@ -5,7 +5,7 @@ import { listedCopies, parseIndexLine } from '../../../ports/files/copy-index.ts
 import { splitAt } from '../../../ports/files/split-at.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
-import { programView, timerView, unitView } from './unit-show.ts';
+import { programView, redisUnitView, timerView } from './unit-show.ts';
 
 /** A host's state, as `understudy-node observe` prints it. `HostView` and `LeaseView` explain each inherited field. */
 export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
@@ -55,7 +55,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     );
     const view = isTimer(name)
       ? timerView(name, { lines: own, jobs: ofJobs, unguarded }, uptime)
-      : (index === 0 ? unitView : programView)(name, own, uptime);
+      : (index === 0 ? redisUnitView : programView)(name, own, uptime);
     const gate = gateStates.find((state) => lines.includes(`gate ${index} ${state}`));
     if (view === undefined) return view;
     return {

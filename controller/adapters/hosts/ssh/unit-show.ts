@@ -57,6 +57,35 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
 
+/** Like `unitView`, for the unit of Redis. It is judged by its main process, and an init script has none. */
+export function redisUnitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
+  const values = new Map(lines.map((line) => splitAt(line, '=')));
+  const view = unitView(name, [...lines, ...mainProcessOutcome(values)], uptime);
+  if (view === undefined) return undefined;
+  // A unit that systemd has generated for an init script cannot be `enabled`. An older script omits WantedBy.
+  const isGeneratedForBoot = values.get('UnitFileState') === 'generated' && values.get('WantedBy') !== '';
+  const isUntracked = view.state === 'running' && view.mainPid === undefined;
+  return { ...view, ...(isGeneratedForBoot && { enabledAtBoot: true }), ...(isUntracked && { isUntracked }) };
+}
+
+/** ExecMainCode and ExecMainStatus, where the code is 1 for an exit and 2 for a signal (waitid(2)). */
+const mainEnds = { success: '1 0', terminated: '2 15', killed: '2 9' };
+
+/**
+ * Returns the lines that replace a failure of another command of the unit, such as ExecStop=, with the outcome of
+ * its main process. systemd's Result is the first failure of any of them.
+ */
+function mainProcessOutcome(values: ReadonlyMap<string, string>): string[] {
+  const [active, result] = [values.get('ActiveState'), values.get('Result') ?? ''];
+  if (!['exit-code', 'signal', 'core-dump'].includes(result)) return [];
+  const end = `${values.get('ExecMainCode')} ${values.get('ExecMainStatus')}`;
+  // The main process was killed after a command had failed, as when the stop has run out of time.
+  if (result === 'exit-code' && end === mainEnds.killed) return ['Result=timeout'];
+  const isStopping = active === 'deactivating' && (numberOf(values.get('MainPID')) ?? 0) > 0;
+  if (!isStopping && end !== mainEnds.success && end !== mainEnds.terminated) return [];
+  return active === 'failed' ? ['Result=success', 'ActiveState=inactive'] : ['Result=success'];
+}
+
 /**
  * Reads how the last run ended. systemd forgets that at a restart, so deploy/node/units/exits.sh adds `Last…` lines.
  */
