@@ -140,6 +140,10 @@ export const specSchema = checkAcross(specFields, specFaults).meta({
       message: 'the unit of Redis itself cannot be a unit of the group',
     },
     {
+      rule: 'self.nodes.all(n, !has(n.redis.unit) || self.units.all(u, u.name != n.redis.unit && (!has(u.check) || u.check != n.redis.unit)))',
+      message: "the unit of a node's Redis cannot be a unit of the group, or its check",
+    },
+    {
       rule: 'self.units.all(u, !has(u.check) || (u.check != self.redis.unit && self.units.all(v, v.name != u.check)))',
       message: 'a check is a unit of its own, not one that runs beside the primary',
     },

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { absolutePath, dnsLabel, host, port } from '../field-formats.ts';
+import { absolutePath, dnsLabel, host, port, unitName } from '../field-formats.ts';
 import { checkAcross, valueAt } from '../partial-check.ts';
 import { fenceSpec } from './fence-spec.ts';
 import { sshTarget } from './ssh-target.ts';
@@ -12,6 +12,10 @@ const nodeFields = z.strictObject({
         'Host name or IP address of its Redis, as the controller and the other nodes reach it.',
       ),
       port: port.default(6379).describe('Port of its Redis.'),
+      unit: unitName
+        .optional()
+        .describe('The systemd unit of its Redis, if that is not spec.redis.unit.')
+        .meta({ example: 'valkey-server.service' }),
     })
     .describe('Address of the Redis on this node.')
     .meta({ example: { host: '10.92.3.27', port: 6379 } }),
@@ -70,3 +74,12 @@ export const nodeSpec = checkAcross(nodeFields, (node) => {
 });
 
 export type NodeSpec = z.infer<typeof nodeSpec>;
+
+interface RedisUnits {
+  readonly nodes: readonly NodeSpec[];
+  readonly redis: { readonly unit: string };
+}
+
+/** The systemd unit of Redis on a node: its own, or else that of the group. */
+export const redisUnitOf = ({ nodes, redis }: RedisUnits, node: string): string =>
+  nodes.find(({ name }) => name === node)?.redis.unit ?? redis.unit;

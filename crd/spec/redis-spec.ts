@@ -112,7 +112,7 @@ export const redisSpec = z.strictObject({
     .describe('Name by which Sentinel clients ask for the group. Default: metadata.name.'),
   unit: unitName
     .default('redis-server.service')
-    .describe('The systemd unit of Redis itself, the same on every node.'),
+    .describe('The systemd unit of Redis itself, on each node that does not name its own.'),
   config: config
     .prefault({})
     .describe(

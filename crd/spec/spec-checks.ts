@@ -62,11 +62,18 @@ function primaryFaults(spec: unknown, names: readonly Named[]): readonly Fault[]
 function unitFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const units = listAt(spec, 'units');
   const redisUnit = valueAt(spec, 'redis', 'unit');
-  const usedNames = [...namesOf(units).map(({ name }) => name), redisUnit];
+  const nodeUnits = nodes.flatMap((node) => valueAt(node, 'redis', 'unit') ?? []);
+  const usedNames = [...namesOf(units).map(({ name }) => name), redisUnit, ...nodeUnits];
   const faults = [...repeatedNames(spec, 'units')];
   for (const { name, index } of namesOf(units)) {
     const message = 'is spec.redis.unit: Redis runs on every node and is no unit of the group';
-    if (name === redisUnit) faults.push({ path: ['units', index, 'name'], message });
+    const path = ['units', index, 'name'];
+    if (name === redisUnit) faults.push({ path, message });
+    else if (nodeUnits.includes(name))
+      faults.push({
+        path,
+        message: "is a node's redis.unit: Redis runs on every node and is no unit of the group",
+      });
   }
   for (const [index, unit] of units.entries()) {
     const message = 'is a unit that runs beside the primary: a check is a unit of its own, with Type=oneshot';

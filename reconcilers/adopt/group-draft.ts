@@ -50,7 +50,7 @@ export function groupDraft(
     '  # Edit this line for a switchover.',
     `  primary: ${yamlString(primary?.name ?? '')}`,
     '  nodes:',
-    ...hosts.flatMap(nodeLines),
+    ...hosts.flatMap((host) => nodeLines(host, primary?.redis?.unit || defaultUnit)),
     '  redis:',
     ...redisLines(primary, sourceText(namespace, 'redis-password', 'redis-auth', 'password')),
     ...(hosts.some(speaksTls) ? tlsLines(tlsSpec(tls, namespace)) : []),
@@ -156,23 +156,23 @@ const leaseLines: readonly string[] = [
   '    lease: Always',
 ];
 
-const nodeLines = ({
-  name,
-  address,
-  tlsName,
-  redis,
-  ssh = { host: address, port: 22 },
-}: SurveyedHost): string[] => [
-  `    - name: ${yamlString(name)}`,
-  `      redis: ${flowMap({ host: tlsName ?? address, port: redis?.port ?? 6379 })}`,
-  `      # The controller gets a login of its own there.`,
-  `      ssh: ${flowMap({ host: ssh.host, ...(ssh.port === 22 ? {} : { port: ssh.port }), user: 'understudy' })}`,
-];
+const defaultUnit = 'redis-server.service';
+
+function nodeLines(host: SurveyedHost, groupUnit: string): string[] {
+  const { name, address, tlsName, redis, ssh = { host: address, port: 22 } } = host;
+  const ownUnit = redis?.unit && redis.unit !== groupUnit ? { unit: redis.unit } : {};
+  return [
+    `    - name: ${yamlString(name)}`,
+    `      redis: ${flowMap({ host: tlsName ?? address, port: redis?.port ?? 6379, ...ownUnit })}`,
+    `      # The controller gets a login of its own there.`,
+    `      ssh: ${flowMap({ host: ssh.host, ...(ssh.port === 22 ? {} : { port: ssh.port }), user: 'understudy' })}`,
+  ];
+}
 
 function redisLines(primary: SurveyedHost | undefined, passwordFrom: string): string[] {
   const { unit = '', password } = primary?.redis ?? {};
   return [
-    ...(unit === '' || unit === 'redis-server.service' ? [] : [`    unit: ${unit}`]),
+    ...(unit === '' || unit === defaultUnit ? [] : [`    unit: ${unit}`]),
     ...(password === undefined
       ? ['    # Redis has no password. Once it has: auth: {passwordFrom: {file: …}}']
       : [`    auth: {passwordFrom: ${passwordFrom}}`]),

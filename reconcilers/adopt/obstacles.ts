@@ -192,7 +192,7 @@ const otherUnit: HostCheck = ({ name, redis }, [first]) =>
     ? undefined
     : {
         reason: 'units-differ',
-        message: `Redis runs as ${redis.unit} on ${name}, but as ${first.redis.unit} on ${first.name}. A group needs the same unit name on every node.`,
+        message: `Redis runs as ${redis.unit} on ${name}, but as ${first.redis.unit} on ${first.name}. The group's file names the unit of each.`,
       };
 
 const sentinelGuide = 'docs/migrating-from-sentinel.md';

@@ -1,4 +1,5 @@
 import { type Drill, type DrillKind, type Drills, lackForDrill } from '../../crd/spec/drill-spec.ts';
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import type { UnitSpec } from '../../crd/spec/unit-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf, isBlockedOnlyBy, isStandbyReady, isTrue } from '../facts/condition-of.ts';
@@ -122,7 +123,7 @@ function cannotKillRedis({ spec }: GroupFacts, { name, host }: NodeFacts): Findi
       message: `${hostProblem(name, host)}, so nothing could kill its Redis.`,
     };
   if (host.redisUnit?.state === 'running') return undefined;
-  const message = `Redis on ${name} does not run as ${spec.redis.unit} (spec.redis.unit), so nothing could kill it.`;
+  const message = `Redis on ${name} does not run as ${redisUnitOf(spec, name)}, so nothing could kill it.`;
   return { reason: Reason.RedisOutsideUnit, message };
 }
 

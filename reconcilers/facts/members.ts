@@ -16,7 +16,7 @@ export const isRemoved = (node: Member | undefined): boolean => node?.isRemoved 
 
 /** Whether two entries share a Redis or a host, whatever their names. */
 export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
-  isSame(one.redis, other.redis) ||
+  (one.redis.host === other.redis.host && one.redis.port === other.redis.port) ||
   (one.ssh !== undefined && one.ssh.host === other.ssh?.host && one.ssh.port === other.ssh.port) ||
   (one.local !== undefined && isSame(one.local, other.local));
 

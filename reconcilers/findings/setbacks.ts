@@ -1,5 +1,6 @@
 /** Reports "setbacks": a Redis that keeps crashing, or a replica whose full resync keeps failing. */
 
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isRepeated } from '../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -19,7 +20,7 @@ function crashLoop({ spec, wall }: GroupFacts, node: NodeFacts): Found[] {
   if (!isRepeated(crashes)) return [];
   const cause =
     crashes.wasLoading === true
-      ? `It ends while it loads its data: check its files, its memory, and TimeoutStartSec of ${spec.redis.unit}.`
+      ? `It ends while it loads its data: check its files, its memory, and TimeoutStartSec of ${redisUnitOf(spec, node.name)}.`
       : 'A lack of memory is a common cause.';
   const fact = `Redis on ${node.name} does not stay up.`;
   const why = `It was started again at least three times in a row. This warning ends after 10 minutes without a crash. ${cause}`;

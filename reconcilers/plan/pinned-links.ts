@@ -59,7 +59,7 @@ function dueMoves(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[
     if (otherWorkingAddress(group, node, primary) !== undefined && primary.spec !== undefined)
       return hasSpecFailed(group, node, primary)
         ? []
-        : [{ ...action, ...primary.spec.redis, from: replica.of }];
+        : [{ ...action, host: primary.spec.redis.host, port: primary.spec.redis.port, from: replica.of }];
     if (otherAddresses(group, node) !== undefined) {
       const next = nextRecordedAddress(group, node);
       return next === undefined ? [] : [{ ...action, ...next, from: replica.of }];

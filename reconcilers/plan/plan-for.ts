@@ -1,3 +1,4 @@
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
@@ -137,7 +138,7 @@ function drillFault({ status, spec }: GroupFacts): Effect[] {
   if (kind === 'power-off') return [{ kind: 'cutPower', node }];
   // A run of a timer's job that was killed would not be repeated.
   const services = spec.units.map(({ name }) => name).filter((name) => !isTimer(name));
-  const units = kind === 'kill-redis' ? [spec.redis.unit] : services;
+  const units = kind === 'kill-redis' ? [redisUnitOf(spec, node)] : services;
   return [{ kind: 'kill', node, units }];
 }
 

@@ -104,7 +104,7 @@ function hostDown({ name, host }: NodeFacts): Wording {
 function whyNoHostEvidence(host: HostView): string {
   if (host.state === 'unusable') return 'Its host answers, but cannot be used (see HostUnusable in status).';
   if (host.state === 'none') return 'It has no ssh in the spec, so its machine was not checked.';
-  return 'Its host answers, but does not know whether Redis runs: spec.redis.unit names no unit that runs it.';
+  return 'Its host answers, but does not know whether Redis runs: the spec names no unit that runs it.';
 }
 
 function allUnreachable({ name }: NodeFacts, { nodes }: GroupFacts): Wording {

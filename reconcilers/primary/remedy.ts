@@ -3,6 +3,7 @@
  * an operator.
  */
 
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
 import { backoffLeftMs } from '../backoff.ts';
@@ -107,7 +108,7 @@ function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advic
   if (status.stoppedRedis?.includes(node.name)) return undefined;
   if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
     return worded({
-      why: `The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}.`,
+      why: `The controller cannot start it, because ${node.spec.local.directory} has no ${redisUnitOf(spec, node.name)}.`,
       step: 'Start it yourself.',
     });
   const start = howToStart(node);

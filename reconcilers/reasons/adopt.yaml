@@ -78,9 +78,9 @@ reasons:
     remedy: Run Redis as a service.
     repaired: { ground: reach }
   units-differ:
-    severity: warning
+    severity: info
     meaning: The hosts run Redis under different unit names.
-    remedy: Use the same name on each.
+    remedy: Keep `spec.nodes[].redis.unit` in the generated file.
     repaired: { ground: reach }
   restarts-itself:
     severity: info

@@ -47,8 +47,8 @@ reasons:
     repaired:
       ground: choice
   RedisOutsideUnit:
-    meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
-    remedy: Correct `spec.redis.unit`.
+    meaning: Redis runs outside the unit that the spec names, so its host can neither confirm a crash nor fence it.
+    remedy: Correct `spec.redis.unit` or `spec.nodes[].redis.unit`.
     repaired:
       ground: choice
   HostUnusable:

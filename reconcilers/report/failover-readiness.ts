@@ -2,6 +2,7 @@
  * The checks behind the FailoverReady condition. Each finds an obstacle to a failover away from the primary, `from`.
  */
 
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -261,7 +262,7 @@ const restartsItself: Check<Place> = ({ group, node: { name, host } }) => {
 const outsideUnit: Check<Place> = ({ group, node }) => {
   const { name, runsOutsideUnit, spec } = node;
   if (!runsOutsideUnit) return undefined;
-  const { unit } = group.spec.redis;
+  const unit = redisUnitOf(group.spec, name);
   const reason = Reason.RedisOutsideUnit;
   if (spec?.local !== undefined)
     return worded({
@@ -275,7 +276,7 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
     reason,
     fact: `Redis on ${name} runs, but not as ${unit}.`,
     why: 'Its host cannot tell whether it has ended, or stop it when it hangs.',
-    step: 'Name the unit that runs it in spec.redis.unit.',
+    step: 'Name the unit that runs it in spec.redis.unit, or for this node alone in spec.nodes[].redis.unit.',
   });
 };
 

@@ -2,6 +2,7 @@
  * Checks for FailoverReady: if a machine were lost, could a power fence or an expired lease prove that it has stopped?
  */
 
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -143,7 +144,7 @@ function unidentifiedRedis({ spec }: GroupFacts, node: NodeFacts): Finding {
   return worded({
     reason: Reason.FencingMissing,
     subject: name,
-    fact: `The watchdog on ${name} cannot identify a server on Redis's port as that of ${spec.redis.unit}.`,
+    fact: `The watchdog on ${name} cannot identify a server on Redis's port as that of ${redisUnitOf(spec, name)}.`,
     why: `It closes no other server, so if ${name}'s machine failed or were cut off, the failover would wait for an operator.`,
     step: 'Run Redis as that unit, and give a Redis in a container a port of its own.',
     more: say`To see what listens there, run on ${name}: ${runOn(name, 'ss', '-ltnp')}`,

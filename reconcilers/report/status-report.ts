@@ -1,3 +1,4 @@
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import type { Internal } from '../../crd/status/internal-status.ts';
 import {
   defaultReplicaPriority,
@@ -224,7 +225,7 @@ function stoppedRedis({ nodes, status, spec }: GroupFacts, planned: readonly Eff
   const stopsRedis = (action: Effect) =>
     action.kind === 'stopReplaced' ||
     (action.kind === 'fence' && action.method === 'stopRedis' && !byOperator.includes(action.node)) ||
-    (action.kind === 'kill' && action.units.includes(spec.redis.unit));
+    (action.kind === 'kill' && action.units.includes(redisUnitOf(spec, action.node)));
   const begun = planned.flatMap((action) => (stopsRedis(action) && 'node' in action ? [action.node] : []));
   const byWatchdog = nodes.filter(isStoppedByWatchdog).map(({ name }) => name);
   // This Redis still rejects the controller after a restart. Unlist it, so that no start follows its next stop.

@@ -1,4 +1,5 @@
 import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
+import { redisUnitOf } from '../../../crd/spec/node-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { failureAt } from '../../adapters/backup/failures.ts';
@@ -128,7 +129,7 @@ async function connectNode(
       : new LocalHost({
           directory: local.directory,
           units,
-          redisUnit: spec.redis.unit,
+          redisUnit: redisUnitOf(spec, node.name),
           redis: address,
         });
   const fence = agentFenceOf(group, node, options.secrets) ?? bySsh?.fence(node);

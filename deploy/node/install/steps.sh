@@ -99,6 +99,8 @@ undo_all() {
 remove_all() { # [REDISUNIT DATADIR UNIT...]
   redis=${1:-redis-server.service}
   [ "$leaves" = no ] || { read_words "$@" && shift 2; }
+  # The spec no longer knows the unit of a node that has left it.
+  [ -z "$(in_conf redis-unit)" ] || redis=$(in_conf redis-unit)
   lock_group
   refuse_while_leased
   [ "$leaves" = no ] || bar_units "$@"

@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { redisUnitOf } from '../../../crd/spec/node-spec.ts';
 import type { Advice } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
@@ -16,10 +17,12 @@ export function redisLogFile({ data, recorded }: NodeFacts): string | undefined 
 }
 
 /** Advice on where to find the Redis log. It supplies the step of a message. */
-export function redisLog({ redis }: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
+export function redisLog(spec: Pick<FailoverGroupSpec, 'redis' | 'nodes'>, node: NodeFacts): Advice {
   const file = redisLogFile(node);
   const output =
-    node.host.state === 'none' ? say`Read the output of its unit or container.` : unitLog(node, redis.unit);
+    node.host.state === 'none'
+      ? say`Read the output of its unit or container.`
+      : unitLog(node, redisUnitOf(spec, node.name));
   if (file === undefined)
     return worded({ why: 'If redis.conf names a logfile, the cause is there.', step: output });
   const step = say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}`;

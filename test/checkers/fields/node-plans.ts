@@ -173,6 +173,25 @@ const addresses: FieldPlan[] = [
     invalid: portFaults('nodes[1].redis.port'),
   },
   {
+    field: 'nodes[].redis.unit',
+    valid: [
+      { what: 'Valkey on c', edit: put('nodes[2].redis.unit', 'valkey-server.service') },
+      { what: 'an instance on the primary', edit: put('nodes[0].redis.unit', 'redis@6379.service') },
+    ],
+    invalid: [
+      {
+        what: 'a unit of the group',
+        edit: put('nodes[1].redis.unit', 'bot-a.service'),
+        at: 'units[0].name',
+        says: /every node/,
+      },
+    ],
+    elsewhere: {
+      test: 'test/e2e/lab/valkey-migration.lab.ts',
+      shows: 'one node after the other changes its unit, and the new one crashes',
+    },
+  },
+  {
     field: 'nodes[].ssh.host',
     valid: [
       { what: 'b by another name', edit: put('nodes[1].ssh.host', 'b-too') },

@@ -1,5 +1,6 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { installedAddress } from '../../../../crd/spec/address-spec.ts';
+import { redisUnitOf } from '../../../../crd/spec/node-spec.ts';
 import { withMembers } from '../../../../reconcilers/facts/members.ts';
 import type { RedisAccess } from '../../../adapters/hosts/ssh/lease-command.ts';
 import type { Installation } from '../../../adapters/hosts/ssh/node-installation.ts';
@@ -27,7 +28,7 @@ export async function installationOf(
   return {
     group: metadata.name,
     user,
-    redisUnit: spec.redis.unit,
+    redisUnit: redisUnitOf(spec, node),
     dataFolder,
     units: spec.units.map((unit) => unit.name),
     more: [...allowlistArgs(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],

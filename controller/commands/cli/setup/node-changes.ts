@@ -1,4 +1,5 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { redisUnitOf } from '../../../../crd/spec/node-spec.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import { containerFindingsOn } from '../../../../reconcilers/doctor/container-checks.ts';
 import { fenceOff } from '../../../../reconcilers/facts/closed-to-writes.ts';
@@ -38,15 +39,16 @@ export interface NodeState {
   /** The restricted user that the installer has created or would create. */
   readonly user: string;
   readonly restartsRedis: boolean;
-  readonly hasRestartDropIn: boolean;
+  /** The units with the drop-in for Restart=no: that of Redis, or the one that the node was last set up with. */
+  readonly unitsWithDropIn: readonly string[];
   readonly enabledUnits: readonly string[];
   /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
 }
 
-const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
-const restartDropIn = (group: FailoverGroup): string => `${dropInFolder(group)}/understudy-restart.conf`;
+const dropInFolder = (unit: string): string => `/etc/systemd/system/${unit}.d`;
+const restartDropIn = (unit: string): string => `${dropInFolder(unit)}/understudy-restart.conf`;
 /**
  * The drop-in that turns off systemd's restarts of Redis. Without retries, Redis has to wait for the network at boot.
  */
@@ -87,12 +89,15 @@ export async function inspectNode(
 ): Promise<NodeState> {
   const [{ metadata, spec }, { name, ssh, login }] = [group, node];
   const programs = programsOf(group);
-  const units = [spec.redis.unit, ...programs];
+  const redisUnit = redisUnitOf(spec, name);
+  const units = [redisUnit, ...programs];
   const script = `${printIdentity}
     [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
-    [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
+    for unit in ${shellWord(redisUnit)} $(sed -n 's/^redis-unit //p' /etc/understudy/${metadata.name}.conf 2>/dev/null); do
+      [ ! -e "${restartDropIn('$unit')}" ] || printf 'drop-in %s\\n' "$unit"
+    done
     sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
-    redis=$(systemctl show -P Id -- ${shellWord(spec.redis.unit)})
+    redis=$(systemctl show -P Id -- ${shellWord(redisUnit)})
     for file in $(grep -ls '^redis-unit ' /etc/understudy/*.conf); do
       [ "$(systemctl show -P Id -- "$(sed -n 's/^redis-unit //p' "$file")")" != "$redis" ] || echo group "$(basename "$file" .conf)"
     done
@@ -113,8 +118,8 @@ export async function inspectNode(
       .flatMap((fact) => /^group ([a-z0-9][a-z0-9.-]*)$/.exec(fact)?.[1] ?? [])
       .filter((other) => other !== metadata.name),
     user,
-    restartsRedis: !facts.has(`${spec.redis.unit} Restart=no`),
-    hasRestartDropIn: facts.has('drop-in'),
+    restartsRedis: !facts.has(`${redisUnit} Restart=no`),
+    unitsWithDropIn: [...facts].flatMap((fact) => /^drop-in ([\w:.@\\-]+)$/.exec(fact)?.[1] ?? []),
     enabledUnits: programs.filter((unit) => facts.has(`${unit} UnitFileState=enabled`)),
     startedUnits: programs.filter(
       (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
@@ -126,7 +131,10 @@ export async function inspectNode(
 /** True if the controller logs in as the restricted user. With an ordinary login, the node script is piped over SSH. */
 const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
-export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
+export function installedParts(
+  { metadata: { name }, spec }: FailoverGroup,
+  { name: node, user }: NodeState,
+): string[] {
   const helpers = [
     ...(spec.switchover.shutdownHoldSeconds > 0 ? ['handover'] : []),
     ...(spec.units.some(({ standby }) => standby === 'Warm') ? ['keepalive'] : []),
@@ -136,7 +144,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
     `the user ${user}, which can run only the node script, and /etc/sudoers.d/understudy`,
     '/usr/local/lib/understudy and /usr/local/bin/understudy-gate',
     `/etc/understudy/${name}.conf`,
-    `/etc/systemd/system-generators/understudy-${name}, the start hook of ${spec.redis.unit}`,
+    `/etc/systemd/system-generators/understudy-${name}, the start hook of ${redisUnitOf(spec, node)}`,
     `/var/lib/understudy/${name}/start, with a copy of the Redis password and any client certificate`,
     ...spec.units.map((unit) => `/etc/systemd/system/${unit.name}.d/understudy.conf`),
     ...spec.units
@@ -194,13 +202,12 @@ export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Install
 export const resetArguments = ({ settings }: SetupRecord, node: string): string[] =>
   Object.entries({ ...fenceOff, ...settings[node] }).map(([name, value]) => `reset=${name}:${value}`);
 
-export function restartDropInRemoval(
-  group: FailoverGroup,
-  { name: on, login, hasRestartDropIn }: NodeState,
-): Change[] {
-  const file = restartDropIn(group);
-  const script = `rm ${shellWord(file)}; rmdir ${shellWord(dropInFolder(group))} || :; systemctl daemon-reload`;
-  return hasRestartDropIn ? [{ on, summary: `Delete ${file}`, apply: () => asRoot(login, script) }] : [];
+export function restartDropInRemoval({ name: on, login, unitsWithDropIn }: NodeState): Change[] {
+  return unitsWithDropIn.map((unit) => {
+    const file = restartDropIn(unit);
+    const script = `rm ${shellWord(file)}; rmdir ${shellWord(dropInFolder(unit))} || :; systemctl daemon-reload`;
+    return { on, summary: `Delete ${file}`, apply: () => asRoot(login, script) };
+  });
 }
 
 function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): void {
@@ -211,11 +218,14 @@ function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): 
     : `Set metadata.name or --name to ${other}: under another name, the controller cannot use this host. To rename the group after that, first run: ${operatorCommand({}, 'teardown', '--group', other)}`;
   throw new UnderstudyError(
     'BadUsage',
-    `Nothing was changed: ${spec.redis.unit} on ${node.name} belongs to the group ${other}, so it cannot belong to ${metadata.name} too. ${remedy}`,
+    `Nothing was changed: ${redisUnitOf(spec, node.name)} on ${node.name} belongs to the group ${other}, so it cannot belong to ${metadata.name} too. ${remedy}`,
   );
 }
 
-/** Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds it. */
+/**
+ * Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds it.
+ * It follows Redis to another unit.
+ */
 export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
   const { file, group, database } = serviceGroup;
   const { name: on, login, enabledUnits, missingUnits } = node;
@@ -226,18 +236,20 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
       `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
+  const redisUnit = redisUnitOf(group.spec, on);
+  const previousUnits = node.unitsWithDropIn.filter((unit) => unit !== redisUnit);
   // Before the installation: if setup is interrupted after that, the next run no longer treats the node as new.
-  if ((isFirstSetup || node.isNew) && node.restartsRedis)
+  if ((isFirstSetup || node.isNew || previousUnits.length > 0) && node.restartsRedis)
     changes.push({
       on,
-      summary: `Set Restart=no for ${group.spec.redis.unit}, so that it cannot come back with old data`,
-      details: [restartDropIn(group)],
+      summary: `Set Restart=no for ${redisUnit}, so that it cannot come back with old data`,
+      details: [restartDropIn(redisUnit)],
       undo: 'A teardown deletes the file',
       apply: () =>
         asRoot(
           login,
           `umask 022
-          file=${shellWord(restartDropIn(group))} folder=${shellWord(dropInFolder(group))}
+          file=${shellWord(restartDropIn(redisUnit))} folder=${shellWord(dropInFolder(redisUnit))}
           mkdir -p "$folder"
           printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >"$file.new"
           sync -d "$file.new"
@@ -246,6 +258,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
           systemctl daemon-reload`,
         ),
     });
+  changes.push(...restartDropInRemoval({ ...node, unitsWithDropIn: previousUnits }));
   if (needsInstallation(node))
     changes.push({
       on,

@@ -54,7 +54,7 @@ export function nodeRemoval({ file, group, record, primary, resets }: Removal, n
         for (const line of await runInstaller({ file: file + removingSuffix }, node, more)) report(line);
       },
     },
-    ...restartDropInRemoval(group, node),
+    ...restartDropInRemoval(node),
   ];
   if (on === primary && enabled.length > 0)
     changes.push({

@@ -117,7 +117,7 @@ export async function nodeRemovals(
       ...(await controllerRemoval(session, found, node)),
       ...(await droppedProgramChanges(group, [node], record)),
       uninstallChange(found, node, record, () => checkSafeToRemove(choice, [node])),
-      ...restartDropInRemoval(group, node),
+      ...restartDropInRemoval(node),
     ]),
   );
   return { changes: changes.flat(), pending, needed, advice: advice.join('\n') };

@@ -26,6 +26,7 @@ const node = {
   ssh: { user: 'understudy' },
   user: 'understudy',
   restartsRedis: true,
+  unitsWithDropIn: [],
   otherGroups: [],
   missingUnits: [],
   enabledUnits: ['PROGRAM.service', 'JOB.timer'],

@@ -1,5 +1,6 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../../crd/failover-group.ts';
 import { fenceLimitMs } from '../../../../../crd/spec/fence-spec.ts';
+import { redisUnitOf } from '../../../../../crd/spec/node-spec.ts';
 import { leaseSecondsOf } from '../../../../../crd/spec/policy-spec.ts';
 import { printed } from '../../../../../reconcilers/facts/advice.ts';
 import { setupOf } from '../../../../../reconcilers/facts/operator-command.ts';
@@ -88,7 +89,7 @@ export async function reachBySsh(
   }
   const script = await NodeScript.read();
   const units = spec.units.map((unit) => unit.name);
-  const common = { script, group: metadata.name, units, redisUnit: spec.redis.unit };
+  const common = { script, group: metadata.name, units };
   return {
     host: (node) => {
       if (node.ssh === undefined) return undefined;
@@ -96,6 +97,7 @@ export async function reachBySsh(
       return new SshHost({
         ...common,
         redis,
+        redisUnit: redisUnitOf(spec, node.name),
         login: login(node.ssh),
         lease: watchdogOf(group, node, redisLogin),
       });
