@@ -127,6 +127,11 @@ spec:
                             default: 6379
                             minimum: 1
                             maximum: 65535
+                          unit:
+                            description: The systemd unit of its Redis, if that is not spec.redis.unit.
+                            type: string
+                            maxLength: 255
+                            pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.service$
                       ssh:
                         description: SSH access to the node's host, used to manage its units and check its Redis process.
                         type: object
@@ -421,7 +426,7 @@ spec:
                       maxLength: 253
                       pattern: ^[A-Za-z0-9_.:@-]+$
                     unit:
-                      description: The systemd unit of Redis itself, the same on every node.
+                      description: The systemd unit of Redis itself, on each node that does not name its own.
                       type: string
                       default: redis-server.service
                       maxLength: 255
@@ -859,7 +864,7 @@ spec:
                     - interface
                   properties:
                     ip:
-                      description: "The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added."
+                      description: The virtual IP in CIDR notation. An IPv4 address in a network of the node is added as /32, so that it never becomes the interface's primary address. In any other network, its length adds a route.
                       type: string
                       maxLength: 43
                       pattern: ^[0-9A-Fa-f.:]+\/[0-9]{1,3}$
@@ -1919,6 +1924,8 @@ spec:
                   message: "an address needs a host on every node: give each node ssh"
                 - rule: self.units.all(u, u.name != self.redis.unit)
                   message: the unit of Redis itself cannot be a unit of the group
+                - rule: self.nodes.all(n, !has(n.redis.unit) || self.units.all(u, u.name != n.redis.unit && (!has(u.check) || u.check != n.redis.unit)))
+                  message: the unit of a node's Redis cannot be a unit of the group, or its check
                 - rule: self.units.all(u, !has(u.check) || (u.check != self.redis.unit && self.units.all(v, v.name != u.check)))
                   message: a check is a unit of its own, not one that runs beside the primary
                 - rule: "!has(self.notify) || self.notify.all(n, !has(n.name) || self.notify.exists_one(m, has(m.name) && m.name == n.name))"
@@ -4595,6 +4602,9 @@ spec:
                             enum:
                               - byStop
                               - impossible
+                          findsNoRedis:
+                            description: The watchdog cannot identify the node's Redis, so it would not close it when the lease expires
+                            type: boolean
                           runId:
                             description: run_id of the Redis beside which the watchdog was last seen
                             type: string

@@ -14,6 +14,7 @@ const found = {
   group: {
     metadata: { name: 'GROUP' },
     spec: {
+      nodes: [],
       redis: { unit: 'redis-server.service' },
       units: [{ name: 'PROGRAM.service', standby: 'Warm' }, { name: 'JOB.timer' }],
       switchover: { shutdownHoldSeconds: 1 },
