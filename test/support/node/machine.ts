@@ -67,6 +67,8 @@ export interface Machine {
   wakesFence: boolean;
   /** false: its script is that of 0.4.0 or older. Its watchdog stops no Redis, and its waker ends without waking the fence. */
   stopsRedis: boolean;
+  /** Its watchdog cannot identify Redis, so it connects to no server. */
+  findsNoRedis?: boolean;
   /** A controller may rely on its waker, which has not woken the fence since. */
   hasPromised?: boolean;
   /** The incarnation of the Redis that its watchdog has stopped. */

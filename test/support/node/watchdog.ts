@@ -71,7 +71,7 @@ export function killWatchdogUnit(node: WatchdogNode): void {
 
 function connect(node: WatchdogNode, leaseUntil: number): void {
   const { machine, server, now } = node;
-  if (machine.wakesFence) {
+  if (machine.wakesFence && machine.findsNoRedis !== true) {
     connectWaker(machine.watchdog, server, now);
     rest(server, leaseUntil - now);
   }
@@ -83,7 +83,8 @@ const hasWaker = ({ machine, server }: WatchdogNode): boolean =>
 
 /** Over a new connection, or over the waker's. */
 const reachesRedis = (node: WatchdogNode): boolean =>
-  admits(node.server) || (node.machine.stopsRedis && hasWaker(node) && node.server.process === 'running');
+  node.machine.findsNoRedis !== true &&
+  (admits(node.server) || (node.machine.stopsRedis && hasWaker(node) && node.server.process === 'running'));
 
 /** Its waker sees a primary at maxclients that refuses writes, and has no replica. */
 function isStranded(node: WatchdogNode): boolean {
@@ -154,6 +155,7 @@ export function leaseView(node: WatchdogNode): LeaseView {
     ...(node.machine.stopsRedis && { isLong }),
     ...(refusesAll && { refusesAll }),
     ...(hasWaker(node) && node.server.process === 'running' && { wakesFence: true }),
+    ...(node.machine.findsNoRedis === true && { findsNoRedis: true }),
     ...(isStranded(node) && { isStranded: true }),
     ...(node.machine.stopsRedis && knowsItsRole(node) && { stopsRedis: true }),
     ...(killAfterSeconds !== undefined && { killAfterSeconds }),
