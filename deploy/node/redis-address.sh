@@ -2,7 +2,7 @@
 # does not identify a server: a cache or a proxy may have the same port on another address of the machine.
 #
 # Terms and shared globals: deploy/node/README.md.
-# Reads: $root, $run, $group, $limiter, $newline, $redis_port.
+# Reads: $root, $run, $group, $limiter, $patience, $newline, $redis_port.
 # Sets: $redis_host, and the variables that a function names as its result.
 # Borrows: unit_processes (units/cgroups.sh) sets $pids, and ask_redis (redis-client.sh) asks $redis_host.
 
@@ -12,7 +12,8 @@
 find_redis() { # [UNIT]
   local unit="${1-}" listeners known="${redis_host-}" status=0
   redis_host=''
-  listeners=$($limiter 2 ss -Hltnp "sport = :$redis_port" 2>/dev/null) && find_redis_unit && identify_redis ||
+  find_redis_unit
+  listeners=$($limiter "${patience:-4}" ss -Hltnp "sport = :$redis_port" 2>/dev/null) && identify_redis ||
     { redis_host=$known status=2; }
   [ -z "$redis_host" ] || return 0
   [ -z "$listeners" ] || status=2
@@ -20,10 +21,15 @@ find_redis() { # [UNIT]
 }
 
 # Sets $unit, unless it is set. The conf is read anew, since the watchdog outlasts a change of unit. A node
-# without an installation knows the unit only from a probe. Returns 1 while a renewal is rewriting that note.
+# without an installation knows the unit only from a probe.
 find_redis_unit() {
   [ -n "$unit" ] || unit=$(sed -n 's/^redis-unit //p' "$root/etc/understudy/$group.conf" 2>/dev/null) || :
-  [ -n "$unit" ] || [ ! -e "$run/redis-unit" ] || read -r unit <"$run/redis-unit"
+  [ -n "$unit" ] || { read -r unit <"$run/probed-unit"; } 2>/dev/null || :
+}
+note_probed_unit() { # UNIT
+  local noted=''
+  { read -r noted <"$run/probed-unit"; } 2>/dev/null
+  [ "$noted" = "$1" ] || [ ! -d "$run" ] || replace "$run/probed-unit" "$1" 2>/dev/null || :
 }
 
 # Sets $redis_host if one of the $listeners is the Redis of $unit. Returns 1 if systemd does not answer.

@@ -18,7 +18,8 @@ locate_redis() { # UNIT
 # Prints "HOST PORT" for the holder of the virtual IP (programs/understudy-address.sh), or fails.
 print_redis_endpoint() {
   local unit='' redis_host redis_port
-  find_redis_unit && locate_redis "$unit" && echo "$redis_host $redis_port"
+  find_redis_unit
+  locate_redis "$unit" && echo "$redis_host $redis_port"
 }
 # What Redis says of its replication, asked on its own machine: $answer
 ask_here() { # UNIT

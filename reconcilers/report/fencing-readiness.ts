@@ -145,7 +145,7 @@ function unidentifiedRedis({ spec }: GroupFacts, node: NodeFacts): Finding {
     reason: Reason.FencingMissing,
     subject: name,
     fact: `The watchdog on ${name} cannot identify a server on Redis's port as that of ${redisUnitOf(spec, name)}.`,
-    why: `It closes no other server, so if ${name}'s machine failed or were cut off, the failover would wait for an operator.`,
+    why: `It closes no other server, so the lease does not prove that ${name} refuses writes. If its machine failed or were cut off, the failover might wait for an operator.`,
     step: 'Run Redis as that unit, and give a Redis in a container a port of its own.',
     more: say`To see what listens there, run on ${name}: ${runOn(name, 'ss', '-ltnp')}`,
   });

@@ -70,8 +70,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
   need service "${1-}" 'the unit of Redis'
   probed=$* strange='' unguarded=''
   allowed redis-unit "$1" || strange=" $1"
-  # Without a conf, find_redis (redis-address.sh) has no other source for the unit.
-  [ "$mode" = forced ] || [ ! -d "$run" ] || [ -s "$run/redis-unit" ] || note redis-unit "$1"
+  [ "$mode" = forced ] || note_probed_unit "$1"
   shift
   need_units "$@"
   for unit; do

@@ -71,10 +71,11 @@ keep_fence_waker() {
     # redis-cli outlives the SIGTERM that ends the watchdog, and exits after its last command.
     wake_until_ended | (trap '' TERM PIPE && limiter=instead && ask_redis) >"$run/waker-replies"
     # A connection that has worked is replaced at once: a switchover closes it.
-    ! has_waker $$ || [ "$answered" = "$before" ] || continue
-    note wakes-fence ''
-    stand_in_for_waker
-    pause 1
+    if ! has_waker $$ || [ "$answered" = "$before" ]; then
+      note wakes-fence ''
+      stand_in_for_waker
+      pause 1
+    fi
     track_redis
   done
 }

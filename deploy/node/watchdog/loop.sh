@@ -40,7 +40,7 @@ fence_self() { # KILL_AT UNIT...; KILL_AT in hundredths of a second
   shift
   time_until "$kill_at"
   [ $left -ge $unhurried_stop ] || patience=0.5 stop_patience=1 permit_patience=0.4
-  within $patience refuse_writes || { close_or_stop_redis & retry=$!; }
+  within $patience close_redis || { close_or_stop_redis & retry=$!; }
   stop_programs "$kill_at" "$@"
   [ -n "$retry" ] && ! wait "$retry" && [ $close_failed = no ] || return 0
   close_failed=yes

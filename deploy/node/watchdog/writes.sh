@@ -52,6 +52,11 @@ track_redis() {
   find_redis
   if [ $? = 2 ]; then note finds-no-redis "$$"; elif [ -s "$run/finds-no-redis" ]; then true >"$run/finds-no-redis"; fi
 }
+# Another server may have taken over the address since it was found, as after a change of Redis's bind.
+close_redis() {
+  find_redis
+  refuse_writes
+}
 # Redis may be full or slow, reject the credentials, or listen on another address than the watchdog knows.
 close_or_stop_redis() {
   local answered

@@ -79,6 +79,18 @@ onShells("the search for a node's Redis", (stage) => {
       assert.deepEqual([stdout, stderr], [found === undefined ? '' : `${found} 6379\n`, '']);
     });
 
+  it('is repeated when the lease expires, since another server may have the address by then', async () => {
+    await setUp(stage(), { sockets: { '0.0.0.0': mainPid } });
+    const log = `#!/bin/sh\necho "$*" >>'${stage().folder}/state/asked'\necho master\n`;
+    await stage().command('redis-cli', log);
+    await stage().put(`${run}/lease`, '1005.00\n');
+    await stage().put('state/after/100300', `sed -i 's/0.0.0.0/${own}/' state/listeners\n`);
+    await stage().put('state/after/100600', `rm ${run}/terms\n`);
+    await stage().run(['watch', group]);
+    const closed = (await stage().get('state/asked'))?.match(/(?<=^-h )\S+(?= .* config set )/gm);
+    assert.deepEqual(new Set(closed), new Set([own]));
+  });
+
   it('keeps the watchdog from any other server, and shows that to a probe', async () => {
     await setUp(stage(), { sockets: cache });
     await stage().command('redis-cli', `#!/bin/sh\necho "$*" >>'${stage().folder}/state/asked'\n`);

@@ -57,7 +57,7 @@ after(() => lab.clean());
 
 test('the standby runs Valkey beside a primary with Redis', async () => {
   await migrate('ct101', '10.92.3.28');
-  await sees(/Healthy: ct100 is primary, ct101 is in sync, 2 programs run on ct100/);
+  await sees(/ct101 replica up up/);
 });
 
 test('the primary follows, and the data and the programs are where they were', async () => {

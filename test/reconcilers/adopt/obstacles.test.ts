@@ -185,6 +185,16 @@ test('the draft of setup copies no setting, and asks only for an AOF', () => {
   assert.deepEqual(parsed.ok && parsed.group.spec.redis.config, { appendonly: 'yes' });
 });
 
+test('the draft names the Redis unit of a node that differs from the primary', () => {
+  const parsed = parseFailoverGroup(groupDraft('bots', onA({ unit: 'valkey.service' }), schema), 'bots.yaml');
+  assert.ok(parsed.ok);
+  const { redis, nodes } = parsed.group.spec;
+  assert.deepEqual(
+    [redis.unit, ...nodes.map((node) => node.redis.unit)],
+    ['valkey.service', undefined, 'redis-server.service'],
+  );
+});
+
 test('a program that runs on both machines stands in the draft as a comment', () => {
   const text = groupDraft('bots', onB({ programs: [program], units: a.units }), schema);
   assert.match(text, /^ {4}# - \{name: bot\.service\} {3}# runs on a and b at once$/m);

@@ -62,6 +62,19 @@ test('a power loss right after a restart of the controller is failed over as fas
   assert.equal(await promotionSeconds(restarted), seconds);
 });
 
+test('no failover relies on the lease of a watchdog that cannot identify Redis', async () => {
+  const group = await groupWithWatchdog();
+  group.world.host('a').findsNoRedis = true;
+  killWatchdogUnit(group.world.watchdogNode('a'));
+  await runLoop(group, 5);
+  assert.equal(readiness(group)?.reason, 'FencingMissing');
+  assert.match(readiness(group)?.message ?? '', /cannot identify a server/);
+  cut(group, true);
+  // A new controller has not seen the write fence, which leaves the lease as the only proof.
+  group.restart();
+  assert.equal(await promotionSeconds(group), undefined);
+});
+
 const controllers: Record<string, (group: SimGroup) => Promise<void>> = {
   'has kept its connection': async () => undefined,
   'is turned away': async (group) => {
