@@ -18,7 +18,7 @@ async function survey(t: TestContext, sockets: Readonly<Record<string, number>>,
   await stage.put('root/etc/redis/shop.conf', config);
   const start = '{ path=/usr/bin/redis-server ; argv[]=/usr/bin/redis-server /etc/redis/shop.conf ; }';
   await stage.unit('redis-shop.service', 'active', { ExecStart: start });
-  await stage.command('setpriv', '#!/bin/sh\nwhile [ "${1#-}" != "$1" ]; do shift; done\nexec "$@"\n');
+  await stage.command('setpriv', '#!/bin/sh\nwhile expr "x$1" : x- >/dev/null; do shift; done\nexec "$@"\n');
   await stage.command('redis-cli', '#!/bin/sh\necho "asked $2"\n');
   const { stdout } = await stage.survey(['redis', '-', 'salt']);
   return (word: string): string[] => stdout.match(new RegExp(`(?<=^${word} ).*`, 'gm')) ?? [];
