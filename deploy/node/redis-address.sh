@@ -10,14 +10,15 @@
 # empties $redis_host, so that no other server is asked, and returns 1 if nothing listens on the port, or 2 if
 # the server there is not known to be the unit's. If ss or systemd does not answer, the address stays as it is.
 find_redis() { # [UNIT]
-  local unit="${1-}" listeners known="${redis_host-}" status=0
+  local unit="${1-}" listeners known="${redis_host-}" status=1
   redis_host=''
   find_redis_unit
-  listeners=$($limiter "${patience:-4}" ss -Hltnp "sport = :$redis_port" 2>/dev/null) && identify_redis ||
-    { redis_host=$known status=2; }
+  if ! listeners=$($limiter "${patience:-4}" ss -Hltnp "sport = :$redis_port" 2>/dev/null) || ! identify_redis; then
+    redis_host=$known status=2
+  fi
   [ -z "$redis_host" ] || return 0
   [ -z "$listeners" ] || status=2
-  return $((status > 0 ? status : 1))
+  return $status
 }
 
 # Sets $unit, unless it is set. The conf is read anew, since the watchdog outlasts a change of unit. A node
