@@ -212,7 +212,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
 
 /** Explains a port that gives no answer, although its host reports that Redis's unit is active. */
 export function whyRunningIsUnreachable(redis: RedisView, { name, isUntracked }: UnitView): string {
-  if (isUntracked === true) return `${name} has no main process, so systemd cannot tell whether Redis runs.`;
+  if (isUntracked === true) return `${name} has no main PID, so systemd cannot tell whether Redis runs.`;
   return redis.state === 'silent' && redis.detail === undefined
     ? 'Its machine answers, so Redis hangs or a firewall drops its packets.'
     : `Yet ${name} is active there.`;
