@@ -25,7 +25,7 @@ export class WriterSurvey {
   #skipped = 0;
   #toSkip = 0;
 
-  /** Resolves with undefined if Redis does not list its clients. */
+  /** Names each service once for its node. Resolves with undefined if Redis does not list its clients. */
   async run(
     server: GroupNode,
     view: ServerView,
@@ -41,7 +41,9 @@ export class WriterSurvey {
     byNode.delete(undefined);
     if (this.#isQuestionDue(byNode.size > 0))
       for (const [node, ones] of byNode) if (node !== undefined) await this.#identify(ones, node, server);
-    return [...this.#known.values()].filter((writer) => writer !== undefined);
+    const writers = [...this.#known.values()].filter((writer) => writer !== undefined);
+    // A pool has many connections.
+    return [...new Map(writers.map((writer) => [`${writer.node} ${writer.unit}`, writer])).values()];
   }
 
   /** A transaction may only read. It counts if Redis was written to, and no other connection explains that. */
