@@ -9,8 +9,10 @@ import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
+import { listedUnits } from '../facts/programs/removed-units.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
+import { uncontainedOn, uncontainedState } from './uncontained-units.ts';
 
 interface UnmanagedUnit {
   readonly name: string;
@@ -25,37 +27,39 @@ const unmanagedState = 'unmanaged';
  */
 export function recordedState(unit: UnitView): string {
   if (isBehindGate(unit)) return unit.gate === 'waiting' ? 'waiting' : 'loading';
-  return unit.notSetUp === true && mayRun(unit) ? unmanagedState : unit.state;
+  if (unit.notSetUp === true && mayRun(unit)) return unmanagedState;
+  return unit.isUncontained === true ? uncontainedState : unit.state;
 }
 
 /** The units that status keeps for an unreachable host. */
 export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
-  before?.units?.filter(({ state }) => state === unmanagedState);
+  before?.units?.filter(({ state }) => state === unmanagedState || state === uncontainedState);
 
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';
 
-function unmanagedOn(
-  { host, off, recorded }: NodeFacts,
-  { units: wanted }: FailoverGroupSpec,
-): readonly UnmanagedUnit[] {
-  const isWanted = ({ name }: { name: string }) => wanted.some((unit) => unit.name === name);
+function unmanagedOn({ host, off, recorded }: NodeFacts, spec: FailoverGroupSpec): readonly UnmanagedUnit[] {
+  const isWanted = ({ name }: { name: string }) => listedUnits(spec).some((unit) => unit.name === name);
   if (host.state === 'answers')
     return host.units
       .filter((unit) => unit.notSetUp === true && isWanted(unit))
       .map((unit) => ({ name: unit.name, mayRun: mayRun(unit) }));
   if (off !== undefined) return [];
-  return (unmanagedUnits(recorded) ?? []).filter(isWanted).map(({ name }) => ({ name, mayRun: true }));
+  return (recorded?.units ?? [])
+    .filter((unit) => unit.state === unmanagedState && isWanted(unit))
+    .map(({ name }) => ({ name, mayRun: true }));
 }
 
 /**
  * Units that must not start on a node: they are not set up there, or they run on another node that cannot stop them.
  */
-export function unitsOutOfReach({ spec, nodes }: GroupFacts, node: NodeFacts): readonly string[] {
+export function unitsOutOfReach(group: GroupFacts, node: NodeFacts): readonly string[] {
+  const { spec, nodes } = group;
+  const uncontained = othersThan(nodes, node).flatMap((other) => uncontainedOn(other, group));
   const running = othersThan(nodes, node).flatMap((other) =>
     unmanagedOn(other, spec).filter((unit) => unit.mayRun),
   );
-  return [...unmanagedOn(node, spec), ...running].map(({ name }) => name);
+  return [...unmanagedOn(node, spec), ...running].map(({ name }) => name).concat(uncontained);
 }
 
 /** Why some units cannot be moved to a node, with the command that changes that. */

@@ -9,8 +9,8 @@ reasons:
     repaired: { see: "`UnitsNotRunning`" }
   container:
     severity: warning
-    meaning: A program's container can outlive its unit and run on two nodes, or cannot wait at its gate. `setup` reports it too.
-    remedy: Follow [the recipe](../docker.md#programs-in-containers).
+    meaning: A stop may not end a program's container, so the program would wait instead of moving. `setup` reports it too.
+    remedy: Remove the [cause](../docker.md#programs-in-containers) that the message names.
     repaired: { ground: reach }
   job-failed:
     severity: warning

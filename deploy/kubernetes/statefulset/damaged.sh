@@ -36,6 +36,13 @@ knows_format() { # HEADER
   wait $!
 } >/dev/null 2>&1
 
+# Returns 0 if the tool can judge an RDB that Valkey has compressed. The compression hides the header, so a
+# rejected file counts as damaged only if the tool has found the compressed stream itself broken.
+knows_compression() { # FILE
+  is_damaged redis-check-rdb "$1" || return 0
+  printf '%s\n' "$report" | grep -qE 'Corrupt compressed RDB stream|did not end cleanly|Unexpected EOF reading RDB'
+}
+
 # Exits unless the tools can judge these files. They also fail on a file that they may not open, and on the
 # format of a later release.
 require_checkable() { # FILE...
@@ -43,8 +50,11 @@ require_checkable() { # FILE...
     [ -e "$file" ] || continue
     [ -r "$file" ] && [ -w "$file" ] || exit 1
     header=$(head -c 9 "$file" | tr -cd A-Z0-9)
-    case $header in REDIS[0-9][0-9][0-9][0-9] | VALKEY[0-9][0-9][0-9]) ;; *) continue ;; esac
-    knows_format "$header" && continue
+    case $header in
+      REDIS[0-9][0-9][0-9][0-9] | VALKEY[0-9][0-9][0-9]) knows_format "$header" && continue ;;
+      VCS*) header=VCS && knows_compression "$file" && continue ;;
+      *) continue ;;
+    esac
     echo "$file has the format $header, which this Redis cannot read. Go back to the image that wrote it." >&2
     exit 1
   done

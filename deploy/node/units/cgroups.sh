@@ -22,13 +22,34 @@ members() { # FOLDER: more $pids
 }
 # Fails if they have none. Only slices are searched: a container or a user's session may have a unit of the same name.
 unit_processes() { # UNIT...: $pids
-  local base
+  local base unit
   pids=''
   set +f
   for base in '' /unified /systemd; do members_in_slice "$root/sys/fs/cgroup$base" "$@"; done
   set -f
+  for unit; do recorded_processes "${run-}/containers/$unit"; done
   [ -n "$pids" ]
 }
+# Adds the first process of each container in the record (container-record.sh). Its other processes end with that one.
+recorded_processes() { # FOLDER: more $pids
+  local id pid _
+  [ ! -s "$1/containers" ] || while read -r id pid _; do
+    case "$pids " in *" $pid "*) ;; *) ! is_container_process "$pid" "$id" || pids="$pids $pid" ;; esac
+  done <"$1/containers"
+}
+# A PID may be reused, or be one of another machine. A container's ID is in the name of its control group, and among
+# the arguments of its parent.
+is_container_process() { # PID ID
+  local stat line=''
+  read -r stat <"$root/proc/$1/stat" || return 1
+  set -- "$1" "$2" ${stat##*) }
+  [ "$3" != Z ] || return 1
+  while read -r line; do
+    case $line in *"$2"*) return 0 ;; esac
+  done <"$root/proc/$1/cgroup"
+  read -r line <"$root/proc/$4/cmdline"
+  case $line in *"$2"*) ;; *) return 1 ;; esac
+} 2>/dev/null
 each_has_processes() { local unit pids; for unit; do unit_processes "$unit" || return 1; done; } # UNIT...
 members_in_slice() { # FOLDER UNIT...: more $pids
   local slice="$1" unit inner

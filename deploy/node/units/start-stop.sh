@@ -97,7 +97,7 @@ start_as_found() { # UNIT...
 
 # Not those that wait behind their gates: they have done nothing yet, and go on waiting.
 stop_units() { # UNIT...
-  local kept='' n groups unit word loads actives results jobs pids
+  local kept='' has_containers=no n groups unit word loads actives results jobs pids
   for unit; do
     shift
     # systemd would stop the address only after the handover, which may be waiting for this command.
@@ -110,10 +110,11 @@ stop_units() { # UNIT...
   # Timers come before their jobs, so that no run begins in between.
   find_jobs "$@"
   set -- "$@" $jobs
+  ! note_containers "$@" || has_containers=yes
   # The next copies wait for this, and a question to systemd takes as long as the stop. Units that run under their own names
   # need none: they have stopped when systemd has done the job and their control groups are empty.
   if each_has_processes "$@"; then
-    systemd stop -- "$@" >/dev/null 2>&1 && ! unit_processes "$@" && return
+    systemd stop -- "$@" >/dev/null 2>&1 && [ $has_containers = no ] && ! unit_processes "$@" && return
   else
     look_at "$@"
     note_loaded "$@"
@@ -129,6 +130,7 @@ stop_units() { # UNIT...
     is_ended "$word" || unknown "$unit is still stopping"
   done
   groups=$kept$groups
+  [ $has_containers = no ] || stop_containers "$@"
   end_leftovers "$@"
   forget_jobs "$@"
 }
@@ -138,5 +140,6 @@ begin_stop() { # UNIT...
   local jobs
   withdraw "$@"
   find_jobs "$@"
+  note_containers "$@" $jobs
   systemd stop --no-block -- "$@" $jobs 2>/dev/null || unknown 'systemd does not answer'
 }

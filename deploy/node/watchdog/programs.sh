@@ -62,6 +62,7 @@ stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $st
   done
   [ $# -gt 0 ] || return 0
   has_time 1 || note_suspended "$@"
+  [ "$stop_accepted" != no ] || track_in_background "$@"
   recall_jobs "$@"
   set -- "$@" $jobs
   # Units that are down are stopped once, too: a start may be queued.

@@ -25,6 +25,8 @@ import { hostProblem } from '../../facts/why-unusable.ts';
 import { asSentence, paragraph, worded } from '../../facts/wording.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
+import { whyUncontained } from '../../fencing/uncontained-units.ts';
+import { removedUnitFinding, waitingSuccessors } from '../../fencing/unit-removal.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
 import { whyNotRunUnits } from '../../primary/candidate.ts';
 import { type Finding, Reason } from '../../reasons.ts';
@@ -55,7 +57,7 @@ export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effec
  * their gate).
  */
 function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
-  const outOfReach = unitsOutOfReach(group, node);
+  const outOfReach = [...unitsOutOfReach(group, node), ...waitingSuccessors(group)];
   return unitsToRun(group)
     .filter((name) => !outOfReach.includes(name))
     .filter((name) => {
@@ -80,7 +82,7 @@ export function startUnitsOn(
 ): UnitStart {
   // A node under maintenance (`isVacated`) starts only the unit of the virtual IP.
   const units = idleUnits(group, node).filter((unit) => isAddressUnit(unit) || !isVacated(group, node));
-  const refusal = whyNotRunUnits(group, node);
+  const refusal = whyNotRunUnits(group, node) ?? whyUncontained(group, node) ?? removedUnitFinding(group);
   const blocked = refusal === undefined ? {} : { blocked: refusal };
   // systemd starts nothing on a host that is shutting down.
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
@@ -222,6 +224,8 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       message: `${hostProblem(name, host)}, so it is not known whether its units run.`,
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
+  const unstopped = whyUncontained(group, node) ?? removedUnitFinding(group);
+  if (unstopped !== undefined) return unstopped;
   const oneshot = units.find(({ runsOnce }) => runsOnce === true);
   if (oneshot !== undefined) return oneshotFinding(name, oneshot.name);
   const unsteady = crashLoop(group, unitsToRun(group), node) ?? stillStopping(node, group);

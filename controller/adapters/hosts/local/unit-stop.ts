@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { attempt } from '../../../ports/error-code.ts';
 import { answersWithoutTls } from '../../redis/transport/port-checks.ts';
 import { HostFault } from './host-fault.ts';
-import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
+import { livingProcess, type ProcessId, type ProcessStat, uptimeSeconds } from './process-stat.ts';
 import { definitionIn, type UnitDefinition } from './unit-file.ts';
 import type { UnitPaths } from './unit-folder.ts';
 import { recordOf } from './unit-probe.ts';
@@ -27,13 +27,20 @@ const supervisorGraceMs = 1_000;
 /**
  * Stops a local unit as `systemctl stop` would: sends KillSignal=, and SIGKILL after the timeout. Resolves once all its
  * processes and its supervisor have exited. Needs the folder's lock. Throws UnitDoesNotStop if one survives SIGKILL.
+ * `beforeSignal` gets the processes while they still run.
  */
-export async function stopProcesses(place: UnitPaths, options: StopOptions): Promise<void> {
+export async function stopProcesses(
+  place: UnitPaths,
+  options: StopOptions,
+  beforeSignal?: (processes: readonly ProcessStat[]) => Promise<void>,
+): Promise<void> {
   const record = recordOf(place);
-  if (processesOf(place, record).length === 0) {
+  const processes = processesOf(place, record);
+  if (processes.length === 0) {
     recordExit(place, {});
     return;
   }
+  await beforeSignal?.(processes);
   // Signal the supervisor first, so that it does not restart the unit.
   sendSignal(supervisorOf(place, record), 'SIGTERM');
   const begunAt = performance.now();

@@ -1,20 +1,38 @@
+import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import {
   type ContainerFault,
   containerFaultKinds,
 } from '../../../../reconcilers/facts/programs/container-faults.ts';
+import { mayRun } from '../../../../reconcilers/fencing/units-set-up.ts';
 import { assemblePart } from './assemble-script.ts';
 
 /** Returns a shell script that makes a call to deploy/node/units/containers.sh, for a host without the node script. */
 export async function containerScript(call: string): Promise<string> {
-  const parts = ['units/cgroups.sh', 'units/containers.sh', 'units/helper-containers.sh'].map(assemblePart);
+  const parts = [
+    'units/cgroups.sh',
+    'units/engine.sh',
+    'units/container-record.sh',
+    'units/containers.sh',
+  ].map(assemblePart);
   return [`set -f +e; root=''; export LC_ALL=C`, ...(await Promise.all(parts)), call].join('\n');
 }
 
-/** Parses the lines `container UNIT FAULT [SERVICE]`. The script of 0.7.0 names no fault. */
-export const containerFaultsIn = (lines: readonly string[]): ContainerFault[] =>
-  lines.flatMap((line) => {
-    const [, unit, word = 'unknown', service] =
-      /^container ([\w@:.\\-]+)(?: (\w+)(?: ([\w.-]+))?)?$/.exec(line) ?? [];
-    const kind = containerFaultKinds.find((known) => known === word);
-    return unit === undefined || kind === undefined ? [] : { unit, kind, ...(service && { service }) };
+/** Parses the lines `container UNIT FAULT`. A script that cannot ask the engine names other faults, or none. */
+export function containerFaultsIn(lines: readonly string[]): ContainerFault[] {
+  const faults = lines.flatMap((line): ContainerFault[] => {
+    const [, unit, word] = /^container ([\w@:.\\-]+)(?: (\w+)(?: [\w.-]+)?)?$/.exec(line) ?? [];
+    if (unit === undefined || word === 'gateless') return [];
+    return [{ unit, kind: containerFaultKinds.find((known) => known === word) ?? 'script' }];
   });
+  return [...new Map(faults.map((fault) => [fault.unit, fault])).values()];
+}
+
+/**
+ * Adds the state of a unit's containers to its view. `doubt` is the text of that file of container-record.sh. A unit
+ * that is down counts as stopping while its program may still run.
+ */
+export function withContainerDoubt(view: UnitView, doubt: string | undefined, isRunning = false): UnitView {
+  const marked = doubt === undefined ? view : { ...view, isUncontained: true };
+  if (mayRun(view) || (doubt === undefined && !isRunning)) return marked;
+  return { ...marked, state: 'stopping', endedAs: view.state === 'failed' ? 'failed' : 'stopped' };
+}

@@ -706,7 +706,7 @@ spec:
                         - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                           message: exactly one of secret, file and env must be given
                 units:
-                  description: "Units that run only on the node of the primary, never on two nodes at once. They start in this order. The controller neither stops nor starts a unit that you remove from this list: stop it first."
+                  description: Units that run only on the node of the primary, never on two nodes at once. They start in this order. The controller stops a unit that you remove from this list, and starts a new one only after that.
                   type: array
                   default: []
                   items:
@@ -5242,6 +5242,12 @@ spec:
                           node:
                             description: How it is reached, as JSON
                             type: string
+                    programs:
+                      description: The programs that the controller manages. One that has left spec.units stays until it stops
+                      type: array
+                      items:
+                        description: Name of the unit
+                        type: string
                     earlierSettings:
                       description: The Redis settings that a node gets back when it is no longer managed
                       type: array

@@ -1,0 +1,250 @@
+# Matches a unit's commands with the containers that its engine lists, for container-record.sh.
+#
+# The input has these lines, in this order:
+#   #container FIELD@@...               a running container (list_containers in engine.sh)
+#   #own LINE, #taken LINE              a recorded container of this unit, or of another
+#   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
+#   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
+# BEGAN is an uptime in hundredths of a second, and the variable `boot` is the time of the boot.
+#
+# Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
+# exec sessions follow. With task=first_call it prints the first command that runs something in a container instead.
+
+BEGIN {
+  # Seconds. Both clocks are cut to whole seconds.
+  slack = 2
+  # A command that leaves no name is matched only with what has begun this soon after the unit.
+  start_window = 300
+  compose_values = "^(-f|--file|-p|--project-name|--project-directory|--env-file|--profile|--progress|--ansi|--parallel)$"
+  engine_values = "^(-H|--host|-c|--context|--config|-l|--log-level|--url|--connection|--root|--runroot|-n|--namespace)$"
+  up_values = "^(--exit-code-from|--scale|--attach|--no-attach)$"
+}
+
+$1 == "#container" { read_container(substr($0, 12)); next }
+$1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else owned[$2] = 1; next }
+$1 == "#taken" { if (NF < 6) taken[$2] = 1; next }
+$1 == "#unit" { unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
+$1 == "#client" {
+  source = "client"; began = boot + $2 / 100; project = $3 == "-" ? "" : $3; folder = $4
+  $1 = $2 = $3 = $4 = ""
+  read_line($0)
+  next
+}
+/^#(Pre|Main|Post)$/ { phase = $0; source = phase == "#Main" ? "main" : "script"; next }
+$1 == "#script" { source = "script"; next }
+NF > 0 {
+  # systemd shows the program's path before its arguments.
+  sub(/^[{] path=[^;]*; argv\[\]=/, "")
+  lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase
+  text = text " " plain($0)
+}
+
+END {
+  gsub(/[=:]-?/, " & ", text)
+  began = unit_began; project = ""; folder = unit_folder
+  for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; read_line(lines[l]) }
+  for (c = 1; c <= count; c++) {
+    # Whoever starts Redis, it never stops with a program.
+    if (is_redis[c]) continue
+    if (is_followed[c] && is_started[c]) owned[id[c]] = 1
+    if (id[c] in owned) print id[c], pid[c], name[c], policy[c]
+    else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
+  }
+}
+
+function read_container(line,    field, c) {
+  if (split(line, field, "@@") < 17 || field[1] !~ /^[0-9a-f]+$/ || field[3] !~ /^[0-9]+$/) return
+  c = ++count
+  id[c] = field[1]; pid[c] = field[3]; name[c] = field[2]
+  gsub(/[^A-Za-z0-9_.-]/, "", name[c])
+  policy[c] = field[4] ~ /^(always|unless-stopped|on-failure)$/ ? field[4] : "no"
+  created[c] = seconds_of(field[5]); started[c] = seconds_of(field[6])
+  image[c] = short_image(field[7]); arguments[c] = field[8] == "null" ? "" : plain(field[8])
+  settings[c] = " " plain(field[9] " " field[10]); execs[c] = field[11] == "null" ? "" : plain(field[11])
+  is_redis[c] = (field[12] " " arguments[c]) ~ /^([^ ]+ )?([^ ]*\/)?(redis|valkey)-server( |$)/
+  projects[c] = field[13]; folders[c] = field[14]; files[c] = field[15]; service[c] = field[16]; is_one_off[c] = field[17] == "True"
+  gsub(/ /, "?", folders[c])
+}
+
+# Removes the quoting of a shell, of JSON and of other languages, so that all can be compared.
+function plain(line) {
+  gsub(/[]["',\\\t]/, " ", line)
+  gsub(/= +/, "=", line); gsub(/ +/, " ", line); gsub(/^ | $/, "", line)
+  return line
+}
+function has_word(line, word) { return word != "" && index(" " line " ", " " word " ") > 0 }
+function short_image(word) {
+  sub(/^(localhost\/|docker.io\/(library\/)?)/, "", word); sub(/:latest$/, "", word)
+  return word
+}
+# Converts a time in the form of RFC 3339.
+function seconds_of(time,    part, year, month, days, zone) {
+  gsub(/"/, "", time)
+  if (match(time, /[+-][0-9][0-9]:[0-9][0-9]$/))
+    zone = (substr(time, RSTART, 1) "1") * (substr(time, RSTART + 1, 2) * 3600 + substr(time, RSTART + 4, 2) * 60)
+  split(time, part, /[-T:Z+]/)
+  year = part[1] - (part[2] + 0 < 3); month = (part[2] + 9) % 12
+  days = 365 * year + int(year / 4) - int(year / 100) + int(year / 400) + int((153 * month + 2) / 5) + part[3] - 719469
+  return days * 86400 + part[4] * 3600 + part[5] * 60 + part[6] - zone
+}
+
+# Finds the calls of an engine in the line. Each is in word[first] to word[last].
+function read_line(line,    total, at, program) {
+  if (source != "client") gsub(/[;&|()`]|[0-9]?[<>]/, " ; ", line)
+  total = split(plain(line), word, " ")
+  for (at = 1; at <= total; at++) {
+    program = tolower(word[at])
+    sub(/.*\//, "", program); gsub(/[${}]/, "", program)
+    if (program !~ /^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$/) continue
+    for (last = first = at + 1; last <= total && (source == "client" || word[last] != ";"); last++);
+    at = --last
+    read_call(program)
+  }
+}
+
+function read_call(program,    at, is_compose, verb, c) {
+  is_compose = program ~ /compose/
+  for (at = first; at <= last; at++) {
+    if (word[at] == "compose") is_compose = 1
+    else if (word[at] ~ engine_values || (is_compose && word[at] ~ compose_values)) at++
+    else if (word[at] !~ /^(-|container$|[$])/) break
+  }
+  verb = at <= last ? word[at] : ""
+  if (task == "first_call") {
+    if (verb !~ /^(run|create|up|start|attach|exec)$/ || has_printed++) return
+    sub(/-.*/, "", program)
+    print program, words(first, at)
+  } else if (program == "conmon") {
+    for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) owned[id[c]] = 1
+  } else if (is_compose) match_compose(verb, at)
+  else if (verb ~ /^(run|create)$/) match_new(at + 1)
+  else for (c = 1; c <= count; c++) if (names(at + 1, c, verb == "exec")) match_existing(verb, at, c)
+}
+
+function words(from, to,    line) {
+  for (line = ""; from <= to; from++) line = line (line == "" ? "" : " ") word[from]
+  return line
+}
+# The first value of an option.
+function option(at, short, long) {
+  for (; at <= last; at++) {
+    if (word[at] == short || word[at] == long) return at < last ? word[at + 1] : ""
+    if (index(word[at], long "=") == 1) return substr(word[at], length(long) + 2)
+  }
+  return ""
+}
+# True if an argument is the container's name or ID. Of `exec`, the rest is the command, so only the first name counts.
+function names(at, c, only_first,    other) {
+  for (; at <= last; at++) {
+    if (is_name(word[at], c) || (source != "client" && word[at] ~ /[$]/ && has_word(text, "= " name[c]))) return 1
+    for (other = 1; only_first && other <= count; other++) if (is_name(word[at], other)) return 0
+  }
+  return 0
+}
+function is_name(argument, c) { return argument == name[c] || (length(argument) >= 12 && index(id[c], argument) == 1) }
+function is_since(time, since) { return since > 0 && time >= since - slack }
+# True if the unit's commands can have started the container. Only its main process may do so long after its start.
+function is_of_this_run(c) { return is_since(started[c], began) && (phase == "#Main" || started[c] < began + start_window) }
+
+function match_existing(verb, at, c) {
+  if (source == "client") {
+    if (verb == "exec") is_entered[c] = 1
+    else if (verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/)) owned[id[c]] = 1
+    else if (verb ~ /^(logs|wait)$/) {
+      is_followed[c] = 1
+      if (is_since(started[c], unit_began) && started[c] <= began + slack) owned[id[c]] = 1
+    }
+  } else if (verb == "start") {
+    is_started[c] = 1
+    if (source == "main" || is_of_this_run(c)) owned[id[c]] = 1
+  }
+}
+
+# Without a name, the container is the first one since the command that has its image, arguments and settings.
+function match_new(at,    wanted, c, best) {
+  wanted = option(at, "--name", "--name")
+  for (c = 1; c <= count; c++) {
+    if (wanted != "" && wanted !~ /[$]/) {
+      if (wanted != name[c]) continue
+      is_started[c] = 1
+      if (source != "script" || is_of_this_run(c)) owned[id[c]] = 1
+    } else if (is_since(created[c], began) && !(id[c] in taken) && is_made_by(at, c, wanted)) {
+      if (source == "client" ? c in has_client : created[c] > began + start_window) continue
+      if (!best || created[c] < created[best]) best = c
+    }
+  }
+  if (!best) return
+  owned[id[best]] = 1
+  if (source == "client") has_client[best] = 1
+}
+function is_made_by(at, c, wanted,    rest) {
+  if (wanted != "" && has_word(text, "= " name[c])) return 1
+  for (; at <= last; at++) {
+    if (word[at - 1] ~ /^(-e|--env|-v|--volume)$/) {
+      if (word[at] ~ /^[A-Za-z0-9_]+=[^$]*$|^\/[^$:]*:[^$]*$/ && !has_setting(c, word[at])) return 0
+    } else if (short_image(word[at]) == image[c] || (source != "client" && word[at] ~ /[$]/ && is_assigned(image[c]))) {
+      rest = words(at + 1, last)
+      if (rest == "" || rest == arguments[c] || (source != "client" && rest ~ /[$]/)) return 1
+    }
+  }
+  return 0
+}
+# An engine may add to the options of a mount.
+function has_setting(c, setting) {
+  if (setting !~ /^\//) return has_word(settings[c], setting)
+  sub(/\/?:.*/, "", setting)
+  return index(settings[c], " " setting) > 0
+}
+function is_assigned(value) {
+  gsub(/:/, " : ", value)
+  return has_word(text, "= " value) || has_word(text, ":- " value)
+}
+
+function match_compose(verb, at,    c, is_attached, has_services, is_chosen, i) {
+  if (verb !~ /^(up|run|start|exec)$/) return
+  is_attached = verb != "start" && words(at, last) !~ / (-d|--detach|--wait)( |$)/
+  for (c = 1; c <= count; c++) {
+    if (service[c] == "" || is_one_off[c] != (verb == "run") || !is_in_project(c, at)) continue
+    has_services = is_chosen = 0
+    for (i = at + 1; i <= last; i++) {
+      if (word[i] ~ up_values || word[i] ~ /^(-t|--timeout|--wait-timeout|--pull)$/) i++
+      else if (word[i] !~ /^[-$]/) { has_services = 1; is_chosen = is_chosen || word[i] == service[c] }
+    }
+    if (has_services && !is_chosen) continue
+    if (verb == "exec") is_entered[c] = is_entered[c] || source == "client"
+    else if (verb == "run" ? is_since(created[c], began) && created[c] < began + start_window && !(id[c] in taken) : \
+      source == "main" || (source == "client" ? is_attached : is_of_this_run(c))) owned[id[c]] = 1
+  }
+}
+# Compose labels a container with its project, the project's folder and its files. VERB_AT ends the options.
+function is_in_project(c, verb_at,    whole, file, wanted, place) {
+  whole = last; last = verb_at
+  file = option(first, "-f", "--file"); wanted = option(first, "-p", "--project-name")
+  place = option(first, "--project-directory", "--project-directory")
+  last = whole
+  if (wanted == "") wanted = project
+  if (wanted != "" && wanted !~ /[$]/) return wanted == projects[c]
+  if (file != "" && file !~ /[$]/ && !index(files[c], base_name(file))) return 0
+  if (place == "" && file ~ /\//) place = substr(file, 1, length(file) - length(base_name(file)))
+  if (resolved(place) == folders[c] "/") return 1
+  # Without a file, Compose searches the parent folders too. A script may change its folder first.
+  if (source == "client") return file place == "" && index(folder, folders[c] "/") == 1 && !has_project_in(folder)
+  return has_word(text, folders[c]) || index(text, " " folders[c] "/") > 0
+}
+function has_project_in(place,    c) {
+  for (c = 1; c <= count; c++) if (folders[c] "/" == place) return 1
+  return 0
+}
+function base_name(path) { sub(/.*\//, "", path); return path }
+function resolved(path) {
+  path = (path ~ /^\// ? "" : folder) path "/"
+  while (sub(/\/\.?\//, "/", path) || sub(/\/[^\/]+\/\.\.\//, "/", path));
+  return path
+}
+
+# The exec sessions that may be the unit's: all while its client runs, and then those that are left of them.
+function own_sessions(c,    session, i, kept) {
+  for (i = split(execs[c], session, " "); i > 0; i--)
+    if (is_entered[c] || index(earlier_execs[id[c]], session[i])) kept = kept (kept == "" ? "" : ",") session[i]
+  return kept
+}

@@ -1,0 +1,184 @@
+# Records the containers that a unit has started, and stops them. A container is a child of its engine, so the end of
+# a unit's processes says nothing about it (docs/design/containers.md).
+#
+# The local host runs this file with only engine.sh, cgroups.sh and containers.sh. The caller must have turned off
+# globbing with `set -f`.
+#
+# Reads: $root; $policies, a folder that outlasts a reboot; and $record, the unit's folder, with these files:
+#   clients     the commands of the clients that were seen since the engine's last answer
+#   declared    the unit's own commands and scripts
+#   asked       the commands whose containers are known
+#   containers  a line "ID PID NAME [DOUBT [EXEC_IDS]]" for each of its running containers
+#   doubt       "KIND [NAME]", if a kill of the recorded processes may not end the program
+#   open        exists until the engine has confirmed that the stopped unit has no container
+
+container_owner() {
+  cat "$parts/units/container-owner.awk"
+}
+open_record() { { [ -d "$record" ] || mkdir -p "$record"; } && true >"$record/open"; }
+
+find_clients() { # PID...: $clients, those that are an engine's client
+  local pid name engine
+  clients=''
+  for pid; do
+    ! { read -r name <"$root/proc/$pid/comm"; } 2>/dev/null || ! engine_of "$name" || clients="$clients $pid"
+  done
+}
+
+# A stop ends the clients, so this comes before it. Returns 1 if there is no room for the record.
+note_clients() { # PID...
+  local pid clients name engine stat command project
+  find_clients "$@"
+  for pid in $clients; do
+    { read -r name <"$root/proc/$pid/comm" && read -r stat <"$root/proc/$pid/stat"; } || continue
+    command=$(tr '\0\n' '  ' <"$root/proc/$pid/cmdline")
+    { [ -n "$command" ] && engine_of "$name"; } || continue
+    open_record || return 1
+    project=$(tr '\0' '\n' <"$root/proc/$pid/environ" | sed -n 's/^COMPOSE_PROJECT_NAME=//p')
+    set -- ${stat##*) }
+    printf '#client %s %s %s\n' "${20}" "${project:--}" "$(readlink "$root/proc/$pid/cwd" | tr ' ' '?')/ $name ${command#* }" \
+      >>"$record/clients" || return 1
+    set -- ${command#* }
+    # conmon has other options, and less of the environment.
+    [ "$name" != conmon ] || { set -- && ! grep -qs '^podman' "$record/client"; } || continue
+    tr '\0' '\n' <"$root/proc/$pid/environ" | save_client "$engine" "$(ids_of "$pid")" "$@"
+  done
+  return 0
+} 2>/dev/null
+
+# A client that starts a detached container exits too soon to be seen. So the unit's commands and scripts supply names
+# to ask the engine about. BEGAN is the uptime of the unit's start in hundredths of a second, or 0. TEXT is from
+# start_text, and ENVIRONMENT has a variable to a line.
+note_declared() { # BEGAN FOLDER TEXT ENVIRONMENT
+  local text call
+  text="#unit $1 $(printf '%s' "$2" | tr ' ' '?')/
+$3"
+  call=$(first_call "$text")
+  [ -n "$call" ] || { rm -f "$record/declared"; return 0; }
+  open_record && printf '%s\n' "$text" >"$record/declared" || return 1
+  [ -e "$record/client" ] || printf '%s\n' "$4" | save_client "${call%% *}" '' ${call#* }
+}
+# Prints "ENGINE ARGUMENT..." of the first command in the text that runs something in a container.
+first_call() { # TEXT
+  printf '%s\n' "$1" | grep -Eiq 'docker|podman|nerdctl' || return 0
+  printf '%s\n' "$1" | awk -v task=first_call "$(container_owner)"
+}
+
+# Runs the command while no other changes the record.
+with_record() { # COMMAND...; if it fails, $why may have the reason
+  why='its container engine has not answered yet'
+  { flock -w 7 8 && "$@"; } 8>>"$record/lock"
+}
+
+# Updates the record from the engine's answer, and returns 1 without one. STATE is that of the unit: "working" if it
+# should run its containers, "down" if it has no process, and otherwise "busy".
+track_containers() { # STATE
+  local commands listed found up
+  # A stop may add to `clients` meanwhile.
+  [ ! -e "$record/clients" ] || { mv -f "$record/clients" "$record/taken" && cat "$record/taken" >>"$record/pending"; }
+  commands=$(sort -u "$record/pending" 2>/dev/null)
+  listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
+  read -r up _ <"$root/proc/uptime"
+  found=$(
+    { printf '%s\n' "$listed" | sed -n 's/^./#container &/p' && list_recorded && cat "$record/declared"; printf '%s\n' "$commands"; } 2>/dev/null |
+      awk -v boot="$(($(date +%s) - ${up%.*}))" "$(container_owner)"
+  ) || return 1
+  found=$(printf '%s\n' "$found" | while read -r line; do [ -z "$line" ] || adopt_container $line; done)
+  found=$(keep_containers "$1" "$found")
+  printf '%s' "${found:+$found
+}" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
+  [ -z "$found" ] || { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
+  rm -f "$record/pending" "$record/taken"
+  [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open"
+  note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"
+}
+note_doubt() { if [ -n "$1" ]; then echo "$1" >"$record/doubt"; else rm -f "$record/doubt"; fi; } # TEXT
+
+# Prints "#own LINE" for each container of this unit, and "#taken LINE" for those of the group's other units.
+list_recorded() {
+  local file kind
+  set +f
+  set -- "${record%/*}"/*/containers
+  set -f
+  for file; do
+    kind=taken
+    [ "$file" != "$record/containers" ] || kind=own
+    [ ! -e "$file" ] || sed "s/^/#$kind /" "$file"
+  done
+}
+
+# Without an answer, only the containers of a command that the engine was never asked about are in doubt.
+note_no_answer() { # STATUS COMMANDS
+  local doubt
+  printf '%s' "${2:+$2
+}" >"$record/pending"
+  doubt=$(awk 'NF > 3 { print $4, $3; exit }' "$record/containers" 2>/dev/null)
+  : >>"$record/asked"
+  # The line "#unit 0" belongs to a unit that has not run.
+  if { printf '%s\n' "$2" && grep -s '^#unit [1-9]' "$record/declared"; } | grep . | grep -vxFqf "$record/asked"; then
+    doubt=engine
+  fi
+  [ "$1" = 137 ] || ! has_no_containers || doubt=''
+  note_doubt "$doubt"
+}
+
+# Prints the container's line for the record. An engine applies a restart policy after a kill and after a reboot, when
+# the program may run elsewhere. So the policy moves from the engine to $policies.
+adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
+  local doubt=''
+  if [ $# = 5 ]; then
+    echo "$1 0 $3 shared $5"
+    return
+  fi
+  if [ "$4" != no ]; then
+    { mkdir -p "$policies" && echo "$1 $4" >"$policies/$3" && ask_engine 3 update --restart=no "$1" >/dev/null; } || doubt=' restarts'
+  fi
+  is_container_process "$2" "$1" || doubt=' remote'
+  echo "$1 $2 $3$doubt"
+}
+
+# Prints FOUND, and the recorded containers that the engine has not listed but that must stay.
+keep_containers() { # STATE FOUND
+  local id pid name doubt _
+  [ -z "$2" ] || printf '%s\n' "$2"
+  [ ! -e "$record/containers" ] || while read -r id pid name doubt _; do
+    case $2 in *"$id "*) continue ;; esac
+    if is_container_process "$pid" "$id" || { [ "$1$doubt" = working ] && restart_by_policy "$id" "$name"; }; then
+      echo "$id $pid $name"
+    fi
+  done <"$record/containers"
+}
+restart_by_policy() { # ID NAME
+  local id policy code
+  { read -r id policy <"$policies/$2"; } 2>/dev/null && [ "$id" = "$1" ] || return 1
+  code=$(ask_engine 3 container inspect --format '{{.State.ExitCode}}' "$1") || return 1
+  [ "$policy $code" != 'on-failure 0' ] || return 1
+  ask_engine 3 start "$1" >/dev/null || :
+}
+
+# Stops the containers of a unit that is down. Returns 1, with the reason in $why, if its program may still run.
+end_containers() {
+  local ids pids='' doubt='' name='' _
+  why=''
+  [ -e "$record/open" ] || return 0
+  if track_containers down && ids=$(awk '$4 != "shared" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
+    ask_engine 4 stop -t 1 $ids >/dev/null
+    track_containers down
+  fi
+  # The engine may hang.
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    pids=''
+    recorded_processes "$record"
+    [ -n "$pids" ] || break
+    signal_processes KILL
+    sleep 0.05
+  done
+  [ ! -e "$record/doubt" ] || read -r doubt name <"$record/doubt"
+  case $doubt:$pids in
+    :) return 0 ;;
+    engine:*) why='its container engine does not answer, so its container may still run' ;;
+    shared:*) why="its command still runs in the container $name, which is not its own" ;;
+    *) why="its container${name:+ $name} has not stopped" ;;
+  esac
+  return 1
+}

@@ -1,0 +1,112 @@
+# Keeps the record of each unit's containers (container-record.sh) on a node with systemd: for probes, stops and the
+# watchdog. Nothing here starts a process on a machine without a container engine. With one, a unit's commands are read
+# once for each of its starts, in the background.
+#
+# Reads: $root, $run, $lib, and $mains (probe/states.sh).
+# Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]".
+
+has_engine() {
+  local folder name
+  for folder in usr/bin usr/local/bin snap/bin; do
+    for name in docker podman nerdctl; do [ ! -x "$root/$folder/$name" ] || return 0; done
+  done
+  return 1
+}
+enter_record() { # UNIT: $real, $record, $policies and $engine_path
+  real_name "$1"
+  record=$run/containers/$real policies=$lib/restart-policies
+  find_engine_path
+}
+
+# The engine is asked when a unit's processes change. Since a container may come later, as after a download of its
+# image, that is repeated with a backoff of up to 30 s.
+look_at_containers() { # REDISUNIT UNIT...
+  local n=0 unit service jobs word doubt real record policies engine_path
+  container_lines=''
+  has_engine || return 0
+  shift
+  for unit; do
+    n=$((n + 1))
+    case $unit in understudy-address-*) continue ;; esac
+    allowed unit "$unit" || continue
+    nth $((n + 1)) $mains 0
+    jobs=$unit
+    ! is_timer "$unit" || recall_jobs "$unit"
+    for service in $jobs; do
+      enter_record "$service"
+      ! is_tracking_due "$unit" "$word" || detach track_service "$service" "$unit" </dev/null >/dev/null 2>&1 9>&-
+      ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
+    done
+  done
+}
+is_tracking_due() { # UNIT MAINPID
+  local pids clients state seen='' changed=0 due=0 now="${up%.*}"
+  unit_processes "$real"
+  find_clients $pids
+  pids=''
+  recorded_processes "$record"
+  state="$2,$clients,$pids,"
+  [ ! -e "$run/permits/$1" ] || state=${state}permitted
+  { read -r changed due seen <"$run/tracked-$real"; } 2>/dev/null
+  if [ "$state" != "$seen" ]; then changed=$now; elif [ ! -e "$record/open" ] || [ "$now" -lt "$due" ]; then return 1; fi
+  due=$((now - changed < 30 ? 2 * now - changed + 1 : now + 30))
+  { [ -d "$run" ] || mkdir -p "$run"; } && note "tracked-$real" "$changed $due $state"
+}
+
+# UNIT is the service itself, or its timer.
+track_service() { # SERVICE UNIT
+  local pids state=down id active began folder text variables real record policies engine_path
+  enter_record "$1"
+  ! unit_processes "$real" || note_clients $pids
+  read_commands "$1" || return 1
+  [ "$real" = "$id" ] || { note "real-name-$1" "$id" && enter_record "$1"; }
+  # A timer's job may restart containers that are not its own, so only its clients count. systemd forgets the start of
+  # a stopped unit, while the record still needs it.
+  if [ "$1" = "$2" ] && { [ $began != 0 ] || [ ! -e "$record/declared" ]; }; then
+    note_declared $began "$folder" "$text" "$variables"
+  fi
+  [ -e "$record/open" ] || return 0
+  is_ended "$active" || state=busy
+  [ "$active" != active ] || state=working
+  with_record track_if_permitted $state "$2"
+}
+# A stop withdraws the permit before it waits for the record, so no container is restarted after it.
+track_if_permitted() { # STATE UNIT
+  if [ "$1" = working ] && [ ! -e "$run/permits/$2" ]; then track_containers busy; else track_containers "$1"; fi
+}
+
+# For the watchdog: a unit may have restarted since the last probe.
+track_in_background() { # UNIT...
+  local unit service jobs
+  has_engine || return 0
+  for unit; do
+    jobs=$unit
+    ! is_timer "$unit" || recall_jobs "$unit"
+    for service in $jobs; do detach track_service "$service" "$unit" </dev/null >/dev/null 2>&1; done
+  done
+}
+
+# Call this before the units stop. Returns 0 if one of them may have a container.
+note_containers() { # UNIT...
+  local unit pids real record policies engine_path status=1
+  has_engine || return 1
+  for unit; do
+    enter_record "$unit"
+    ! unit_processes "$real" || note_clients $pids || unknown "cannot write to $run"
+    [ ! -e "$record/open" ] || status=0
+  done
+  return $status
+}
+# Exits with "unknown" unless the containers of these units, which are down, have ended. Several stop side by side.
+stop_containers() { # UNIT...
+  local unit real record policies engine_path reasons
+  reasons=$(
+    for unit; do
+      enter_record "$unit"
+      [ -e "$record/open" ] || continue
+      { with_record end_containers || echo "$unit has stopped, but $why"; } 9>&- &
+    done
+    wait
+  )
+  [ -z "$reasons" ] || unknown "${reasons%%"$newline"*}"
+}

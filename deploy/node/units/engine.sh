@@ -1,0 +1,91 @@
+# Asks a unit's container engine, as the unit's own client would: as its user, and at its socket.
+#
+# The local host runs this file without the node script (container-record.sh).
+#
+# Reads: $root; $record, the unit's folder, in which the file `client` has the lines "ENGINE OPTION...",
+#   "UID GID GROUPS" and "NAME=VALUE"; and $engine_path, the PATH in which the client is found.
+
+engine_variables='^(HOME|XDG_[A-Z_]+|DOCKER_[A-Z_]+|CONTAINER(S|D)?_[A-Z_]+)='
+
+# On a node. Podman needs the helpers in sbin.
+find_engine_path() {
+  engine_path=$root/usr/local/sbin:$root/usr/local/bin:$root/usr/sbin:$root/usr/bin:$root/sbin:$root/bin:$root/snap/bin
+}
+
+# Sets $engine if a process of that name is an engine's client. conmon is Podman's monitor of one container.
+engine_of() { # NAME
+  case $1 in
+    docker | docker-compose) engine=docker ;;
+    podman | podman-compose | podman-remote | conmon) engine=podman ;;
+    nerdctl) engine=nerdctl ;;
+    *) return 1 ;;
+  esac
+}
+
+# Writes the file `client`. The environment is on standard input, a variable to a line.
+save_client() { # ENGINE IDS ARGUMENT...
+  local call="$1" ids="$2"
+  shift 2
+  # Of the options before the verb, these choose the engine.
+  while [ $# -gt 1 ]; do
+    case ${1%%=*} in
+      -H | --host | -c | --context | --config | --url | --connection | --root | --runroot | -n | --namespace)
+        case $1 in *=*) call="$call $1" ;; *) call="$call $1 $2" && shift ;; esac
+        ;;
+      -*) ;;
+      *) break ;;
+    esac
+    shift
+  done
+  { printf '%s\n' "$call" "$ids" && { grep -E "$engine_variables" || :; }; } >"$record/client.new" &&
+    mv -f "$record/client.new" "$record/client"
+}
+ids_of() { # PID: prints "UID GID GROUPS"
+  awk '/^[UG]id:/ { printf "%s ", $3 } /^Groups:/ { for (i = 2; i <= NF; i++) printf "%s%s", (i > 2 ? "," : ""), $i }' \
+    "$root/proc/$1/status"
+}
+
+# The unit chooses the socket and the configuration, so the client gets no more rights than the unit has.
+ask_engine() { # SECONDS ARGUMENT...
+  local seconds="$1" call uid gid others variable
+  shift
+  {
+    read -r call && read -r uid gid others || return 1
+    set -- $call "$@"
+    while IFS= read -r variable; do set -- "$variable" "$@"; done
+  } <"$record/client"
+  set -- env -i PATH="$engine_path" "$@"
+  [ -z "$uid" ] || [ "$uid" = "$(id -u)" ] || set -- setpriv --reuid="$uid" --regid="$gid" --groups="${others:-$gid}" "$@"
+  (cd / && exec timeout -s KILL "$seconds" "$@") </dev/null 8>&- 9>&-
+} 2>/dev/null
+
+# Prints a line for each running container, with the fields that container-owner.awk reads. Returns 137 if the engine
+# hangs.
+list_containers() {
+  local ids listed format='' field _
+  for field in .ID .Name .State.Pid .HostConfig.RestartPolicy.Name 'json .Created' 'json .State.StartedAt' .Config.Image \
+    'json .Config.Cmd' 'json .Config.Env' 'json .HostConfig.Binds' 'json .ExecIDs' .Path; do
+    format="$format{{$field}}@@"
+  done
+  for field in project project.working_dir project.config_files service oneoff; do
+    format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@@"
+  done
+  # The second command fails if a container is removed between the two.
+  for _ in 1 2 3; do
+    ids=$(ask_engine 3 ps --quiet --no-trunc) || return
+    [ -n "$ids" ] || return 0
+    listed=$(ask_engine 3 container inspect --format "$format" $ids)
+    case $? in 0) printf '%s\n' "$listed" && return 0 ;; 137) return 137 ;; esac
+  done
+  return 1
+}
+
+is_remote_engine() { grep -Eq '(tcp|ssh)://' "$record/client"; }
+# True if the engine is on this machine, and no container runs there: each has a shim or a conmon.
+has_no_containers() {
+  ! is_remote_engine && ! grep -Eq -- '-(c|context|connection)[ =]|_CONTEXT=|_CONNECTION=' "$record/client" || return 1
+  set +f
+  set -- "$root"/proc/[0-9]*/comm
+  set -f
+  ! grep -Eqs '^(containerd-shim|conmon)' "$@"
+}

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { chmod } from 'node:fs/promises';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { parseProbe } from '../../../controller/adapters/hosts/ssh/node-probe.ts';
+import { until } from '../../support/redis/until.ts';
+import { group, verdict } from './node-stage.ts';
+import { onShells } from './on-shells.ts';
+
+const bot = 'bot.service';
+const id = 'c'.repeat(64);
+const time = '"2027-01-01T00:00:00Z"';
+const listed = `${id}@@/bot@@77@@always@@${time}@@${time}@@bot@@null@@null@@null@@null@@work@@@@@@@@@@@@`;
+
+/** An engine with one container, which runs while its process does. */
+const engine = `#!/bin/sh
+PATH=/usr/bin:/bin root=\${0%/usr/bin/docker}
+echo "$1" >>"$root/engine-calls"
+[ ! -e "$root/engine-is-down" ] || exit 1
+case $1 in
+  ps) [ ! -e "$root/container" ] || echo ${id} ;;
+  container) cat "$root/container" ;;
+  update) sed -i s/always/no/ "$root/container" ;;
+  stop) rm -rf "$root/container" "$root/proc/77" ;;
+esac`;
+
+onShells("a unit's containers", (stage) => {
+  async function define(command: string): Promise<void> {
+    await stage().put('root/usr/bin/docker', engine);
+    await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
+    await stage().put('root/container', `${listed}\n`);
+    await stage().put('root/proc/76/comm', 'containerd-shim\n');
+    await stage().put('root/proc/77/stat', '77 (work) S 76\n');
+    await stage().put('root/proc/77/cgroup', `0::/system.slice/docker-${id}.scope\n`);
+    await stage().unit('redis.service', 'active');
+    const ExecStart = `{ path=x ; argv[]=${command} ; ignore_errors=no }`;
+    await stage().unit(bot, 'active', { ExecStart, InactiveExitTimestampMonotonic: '900000000' });
+  }
+  const probe = async () => {
+    const { stdout } = await stage().run(['observe', group, 'redis.service', bot]);
+    return parseProbe(stdout.split('\n'), ['redis.service', bot])?.units[0];
+  };
+  const record = (file: string) => stage().get(`root/run/understudy/${group}/containers/${bot}/${file}`);
+  const untilRecorded = (file: string) =>
+    until(`there is a record of ${file}`, async () => Boolean((await probe()) && (await record(file))));
+  const stop = async () => verdict(await stage().run(['stop', group, '1', bot]));
+  const faults = async () => (await stage().run(['containers', group, bot])).stdout.match(/^container .*/gm);
+
+  it('a unit is not down while its container runs, and a stop ends that for good', async () => {
+    await define('/usr/bin/docker start -a bot');
+    await untilRecorded('containers');
+    assert.match((await stage().get('root/container')) ?? '', /@@no@@/, 'the engine would restart it');
+    await stage().unit(bot, 'failed');
+    assert.equal((await probe())?.state, 'stopping');
+    assert.equal(await stop(), 'done');
+    assert.equal(await stage().get('root/container'), undefined);
+    assert.equal((await probe())?.state, 'stopped');
+    assert.equal(await faults(), null);
+  });
+
+  it('a stop has no proof while the engine does not answer', async () => {
+    await define('/usr/bin/docker start -a bot');
+    await stage().put('root/engine-is-down', '');
+    await untilRecorded('doubt');
+    assert.deepEqual(await faults(), [`container ${bot} engine`]);
+    assert.match(await stop(), /^unknown bot.service has stopped, but its container engine does not answer/);
+    const view = await probe();
+    assert.deepEqual([view?.state, view?.isUncontained], ['stopping', true]);
+  });
+
+  it('an engine that is down holds no program on a machine without containers', async () => {
+    await define('/usr/bin/docker start -a bot');
+    await stage().put('root/engine-is-down', '');
+    await stage().put('root/proc/76/comm', 'cron\n');
+    await untilRecorded('declared');
+    assert.equal(await stop(), 'done');
+  });
+
+  it('the engine is not asked about a unit that starts no container', async () => {
+    await define('/usr/bin/bot --like docker');
+    await probe();
+    assert.equal(await stop(), 'done');
+    assert.equal(await faults(), null);
+    assert.equal(await stage().get('root/engine-calls'), undefined);
+  });
+});
