@@ -62,7 +62,7 @@ const specFields = z.strictObject({
     .max(64)
     .default([])
     .describe(
-      'Units that run only on the node of the primary, never on two nodes at once. They start in this order. The controller neither stops nor starts a unit that you remove from this list: stop it first.',
+      'Units that run only on the node of the primary, never on two nodes at once. They start in this order. The controller stops a unit that you remove from this list, and starts a new one only after that.',
     ),
   address: addressSpec
     .optional()

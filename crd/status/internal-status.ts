@@ -100,6 +100,12 @@ export const internalSchema = z
       .describe(
         'The nodes that the group cannot do without. They stay in the group even if they leave spec.nodes',
       ),
+    programs: z
+      .array(z.string().describe('Name of the unit'))
+      .optional()
+      .describe(
+        'The programs that the controller manages. One that has left spec.units stays until it stops',
+      ),
     earlierSettings: listOf('One node', {
       node: z.string().describe('Name of the node'),
       values: z

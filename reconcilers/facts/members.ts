@@ -3,6 +3,7 @@ import type { FailoverGroup, FailoverGroupSpec, NodeSpec } from '../../crd/failo
 import { nodeSpec } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isSame } from './is-same.ts';
+import { listedUnits, withRemovedUnits } from './programs/removed-units.ts';
 import { withRequestedPause } from './requested-pause.ts';
 import type { Situation } from './situation.ts';
 
@@ -47,20 +48,25 @@ export function withMembers({ spec, status }: SpecAndStatus, previous?: Failover
   };
 }
 
-/** Applies a requested pause and `withMembers` to a stored group. Unchanged parts keep their object identity. */
+/** Applies a requested pause, `withMembers` and `withRemovedUnits`. Unchanged parts keep their object identity. */
 export function groupInForce<T extends { readonly group: FailoverGroup; readonly status: Status }>(
   stored: T,
   previous?: FailoverGroupSpec,
 ): T {
   const group = withRequestedPause(stored.group);
-  const { spec, status } = withMembers({ spec: group.spec, status: stored.status }, previous);
+  const { spec: withNodes, status } = withMembers({ spec: group.spec, status: stored.status }, previous);
+  const spec = withRemovedUnits(withNodes, status);
   return { ...stored, group: spec === group.spec ? group : { ...group, spec }, status };
 }
 
-/** Returns the group as the user wrote it, without the nodes that `withMembers` has added back. */
+/** Returns the group as the user wrote it, without the nodes and units that `groupInForce` has added back. */
 export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   ...group,
-  spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },
+  spec: {
+    ...group.spec,
+    nodes: group.spec.nodes.filter((node) => !isRemoved(node)),
+    units: listedUnits(group.spec),
+  },
 });
 
 /** A node as status stores it. An SSH fence is omitted: unlike an agent, its commands may contain a password. */

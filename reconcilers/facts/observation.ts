@@ -283,6 +283,8 @@ export interface UnitView {
    * It has ended in this state, but is `stopping` because of leftover processes. Any start or stop kills them first.
    */
   readonly endedAs?: 'stopped' | 'failed';
+  /** It may have a container that the host cannot kill, so an expired lease does not prove that it has stopped. */
+  readonly isUncontained?: boolean;
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
   readonly onlyJobRuns?: boolean;
   /** A timer that the node's script is too old to see. It is not set up, and counts as running. */

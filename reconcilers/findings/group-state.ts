@@ -11,6 +11,7 @@ import type { InForce } from '../facts/in-force.ts';
 import { isRemoved } from '../facts/members.ts';
 import { isBehindGate, unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { removedUnits } from '../facts/programs/removed-units.ts';
 import { runsAgain, standingOf, unitLog } from '../facts/programs/unit-failures.ts';
 import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
@@ -63,14 +64,16 @@ function howToRelease(group: GroupFacts, { name, bySpec }: InForce): Advice {
 
 /** Reports holds and drains, which are easily forgotten. */
 export const operatorRequests = (group: GroupFacts): Finding[] => [
-  ...group.held.map((hold) =>
-    worded({
-      reason: Reason.UnitHeld,
-      subject: hold.name,
-      fact: `${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}.`,
-      step: howToRelease(group, hold),
-    }),
-  ),
+  ...group.held
+    .filter(({ name }) => !removedUnits(group.spec).includes(name))
+    .map((hold) =>
+      worded({
+        reason: Reason.UnitHeld,
+        subject: hold.name,
+        fact: `${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}.`,
+        step: howToRelease(group, hold),
+      }),
+    ),
   ...group.drained.map((drain) =>
     worded({
       reason: Reason.NodeDrained,

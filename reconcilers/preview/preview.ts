@@ -47,7 +47,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
     disruptions: [
       ...predicted.filter((one) => !wasPending(one)),
       ...lostNodes(live, spec),
-      ...unmanagedPrograms(live, spec),
+      ...droppedPrograms(live, spec),
       ...lostAddress(live.spec, spec),
       ...settingCosts(live, spec),
       ...newRequests(live, proposal),
@@ -116,13 +116,19 @@ function lostNodes(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   });
 }
 
-function unmanagedPrograms(live: Situation, spec: FailoverGroupSpec): Disruption[] {
+function droppedPrograms(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   const group = derive(live);
   return group.nodes.flatMap((node): Disruption[] => {
     const isKept = node.spec !== undefined && entryOf(node.spec, spec) !== undefined;
     const programs = runningOn(group, node).filter((unit) => !isKept || !hasUnit(spec, unit));
-    const message = `${programs.join(', ')} would be left running on ${node.name}, unmanaged. Hold a program before you remove it.`;
-    return programs.length === 0 ? [] : [{ kind: 'unmanaged', when: 'now', message, programs }];
+    if (programs.length === 0) return [];
+    const names = programs.join(', ');
+    if (isKept) {
+      const message = `${names} would leave spec.units, and stop on ${node.name}.`;
+      return [{ kind: 'stop', when: 'now', message, programs }];
+    }
+    const message = `${names} would be left running on ${node.name}, unmanaged. Hold a program before you remove it.`;
+    return [{ kind: 'unmanaged', when: 'now', message, programs }];
   });
 }
 

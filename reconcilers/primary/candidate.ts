@@ -8,6 +8,7 @@ import { faultOn } from '../facts/internal.ts';
 import { lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
+import { listedUnits } from '../facts/programs/removed-units.ts';
 import { lastingReplicaStart } from '../facts/replication/replica-start.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import { isDataAccepted } from '../facts/situation.ts';
@@ -190,7 +191,7 @@ export function whyNotMoveBack(group: GroupFacts, node: NodeFacts, from: NodeFac
 /** Returns why units cannot run on `node`. That blocks a switchover. A failover only reports it: writes come first. */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { host, data } = node;
-  const units = group.spec.units.map((unit) => unit.name);
+  const units = listedUnits(group.spec).map((unit) => unit.name);
   if (units.length === 0 || data === undefined) return undefined;
   if (host.state !== 'answers') return unusableHost(node);
   return whyNotSetUp(group, node) ?? missingUnit(units, node);

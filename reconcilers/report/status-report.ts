@@ -30,6 +30,7 @@ import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts'
 import { fencesOnRecord } from '../fencing/fence-commands.ts';
 import { effectiveLease } from '../fencing/lease.ts';
 import { currentFences, proofsElsewhere } from '../fencing/proofs.ts';
+import { programsOnRecord } from '../fencing/unit-removal.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import { withFields } from '../fields.ts';
 import { holdsLostData } from '../lineage/ranking.ts';
@@ -64,6 +65,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Questi
   const recorded = withInternal(status, {
     ...record,
     members,
+    programs: programsOnRecord(group),
     nameOwners,
     isSpecPending: group.problem?.reason === Reason.Unconnected || undefined,
     replicationAddresses: replicationAddresses(group),
@@ -210,7 +212,7 @@ function unitStates(node: NodeFacts, now: number): NodeStatus['units'] {
   if (node.host.state !== 'answers') return unmanagedUnits(node.recorded);
   return node.host.units.map((unit) => ({
     name: unit.name,
-    state: keepsCrashing(node, unit.name, now) ? 'crashLooping' : recordedState(unit),
+    state: keepsCrashing(node, unit.name, now) && !unit.isUncontained ? 'crashLooping' : recordedState(unit),
   }));
 }
 

@@ -22,6 +22,7 @@
 #   find_data_space (disk.sh)                     $data_free
 #   list_copies, look_at_copying (snapshots.sh)   $copies, $copy_line
 #   look_at_gates (units/gates.sh)                $gate_lines
+#   look_at_containers (units/container-tracking.sh) $container_lines
 #   look_at_record (start/record.sh)              $start_line
 #   find_stopped_redis (watchdog/last-resort.sh)  $by, $pids
 #   can_wake_fence (watchdog/dormant-fence.sh)    $stranded
@@ -159,6 +160,7 @@ observe() { # FINDER WORD... [--lease WORD...]
   [ ! -r "$run/refusal" ] || ! read -r word <"$run/refusal" || ended="${ended}refusal $word$newline"
   [ "$by" != watchdog ] || ended="${ended}stopped-redis$newline"
   uptime_now
+  look_at_containers $probed
   tell_leaving
   find_free_space
   nth 1 $mains 0
@@ -171,5 +173,5 @@ cpu $cpu
 lease $lease
 script $script_version
 ${data_free:+data-disk $data_free$newline}${low_disk:+disk-low$newline}${full_run:+run-full$newline}${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
-  unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
+  unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$container_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

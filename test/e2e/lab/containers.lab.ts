@@ -49,15 +49,14 @@ const install = (unit: string, text: string) =>
     text,
   );
 
-const composeFile = (more = ''): string => `services:
+const composeFile = `services:
   bot:
     image: bot
     network_mode: host
     stop_grace_period: 1h
     cgroup_parent: compose-bot.service.slice
     environment: [NAME=compose-bot, UNDERSTUDY_GATE]
-    volumes: [/var/log/compose-bot:/log, /run/understudy-gates:/run/understudy-gates:ro]
-${more}`;
+    volumes: [/var/log/compose-bot:/log, /run/understudy-gates:/run/understudy-gates:ro]`;
 
 const logs = new TickLogs(lab, nodes, bots);
 
@@ -113,7 +112,7 @@ before(async () => {
   };
   await Promise.all([...nodes.map(prepare), prepareController(lab, controller)]);
   for (const [name, text] of Object.entries(units)) await install(`${name}.service`, text);
-  await onBoth('cat >/opt/compose.yaml', composeFile());
+  await onBoth('cat >/opt/compose.yaml', composeFile);
   await on(first, `systemctl enable --now ${bots.join(' ')}`);
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
@@ -133,21 +132,6 @@ test('setup finds the programs that follow the recipe, and does not call the gro
   assert.deepEqual(parse(await on(controller, `cat ${file}`)).spec.units, specUnits({}));
   assert.match(text, /A container on ct100 uses Redis and is tied to no unit/);
   assert.doesNotMatch(text, /is protected/);
-});
-
-test('setup and doctor report a Compose service that lacks the recipe, until it is gone', async () => {
-  await on(second, 'cat >/opt/compose.yaml', composeFile('  other: {image: bot}'));
-  for (const command of ['setup --yes', 'doctor || :']) {
-    const text = await understudy(command);
-    assert.deepEqual(
-      [...new Set(text.match(/\S+ on \S+(?= runs a container)/g))],
-      ['compose-bot.service on ct101'],
-    );
-    assert.match(text, /The Compose service other lacks/);
-    assert.doesNotMatch(text, /is protected/);
-  }
-  await on(second, 'cat >/opt/compose.yaml', composeFile());
-  assert.doesNotMatch(await understudy('doctor || :'), /runs a container/);
 });
 
 test('a warm container that cannot see its gate is not started on the standby, until it follows the recipe', async () => {

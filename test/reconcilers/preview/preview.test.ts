@@ -50,7 +50,7 @@ const cases: Readonly<Record<string, readonly [Case, string]>> = {
   'a drained standby': [{ overrides: { drains: [{ node: 'ct101' }] } }, ''],
   'a hold': [{ overrides: { holds: [{ unit: 'equity.service' }] } }, 'stop now'],
   'an expired hold': [{ overrides: { holds: [{ unit: 'equity.service', until: 1 }] } }, ''],
-  'a removed program': [{ spec: { units: units.slice(1) } }, 'unmanaged now'],
+  'a removed program': [{ spec: { units: units.slice(1) } }, 'stop now'],
   'an added program': [{ spec: { units: [...units, { name: 'new.service' }] } }, ''],
   'a removed standby': [{ spec: { nodes: replaced('ct101') } }, 'standby now'],
   'a removed primary whose address is not on record': [

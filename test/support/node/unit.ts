@@ -31,6 +31,8 @@ export interface SimUnit {
   endsWith?: number;
   /** The node script neither starts nor stops it. */
   notSetUp?: boolean;
+  /** The watchdog cannot kill its container. */
+  isUncontained?: boolean;
   /** Of a warm program: closed, it waits there and does nothing. */
   gate?: 'closed' | 'open';
   /** Its gate is watched, and its next run will be seen to read it. */
@@ -169,6 +171,7 @@ export function unitView(name: string, unit: SimUnit, now: number): UnitView {
     notifiesReady: kind !== 'crashes' && unit.hasTrial !== true,
     ...(kind === 'once' ? { runsOnce: true } : {}),
     ...(state === 'stopping' ? { stopSeconds: unit.stopMs / 1000 } : {}),
+    ...(unit.isUncontained === true && !isDown(unit) ? { isUncontained: true } : {}),
     ...(unit.notSetUp === true ? { notSetUp: true } : {}),
   };
 }

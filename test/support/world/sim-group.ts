@@ -243,12 +243,15 @@ export class SimGroup {
 
   #stored(): StoredGroup {
     const metadata = { name: 'sim', generation: this.generation, annotations: this.annotations };
-    return groupInForce({
+    const stored = groupInForce({
       key: 'sim',
       group: { apiVersion: 'understudy.dev/v1alpha1', kind: 'FailoverGroup', metadata, spec: this.spec },
       status: this.status,
       version: '',
     });
+    // The hosts are asked for a unit that has left the spec too, until it has stopped.
+    this.world.askedUnits &&= stored.group.spec.units.map(({ name }) => name);
+    return stored;
   }
 
   condition(type: string): { status: string; reason: string; message: string } | undefined {

@@ -16,10 +16,10 @@ import type {
 import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
+import { ContainerRecords, containerFaultsFor } from './container-record.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { containerFaultsOf } from './local-containers.ts';
 import { type GateView, LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -74,6 +74,7 @@ type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
+  readonly #containers = new ContainerRecords();
   readonly #copies = new KeptCopies();
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
@@ -102,7 +103,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         bootId: bootId(),
         ...(redis === undefined || redis.state === 'unknownUnit' ? {} : { redisUnit: redis }),
         ...(hooked && { assignment: assignmentOf(hooked) }),
-        units: views,
+        units: views.map((view) => this.#containers.withContainers(folder.place(view.name), view)),
         epoch: readEpoch(folder.epochFile),
         freeDiskBytes: bavail * bsize,
         ...(bavail < blocks / 20 && { isDiskNearlyFull: true }),
@@ -122,6 +123,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       // Validate all units before starting any.
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
+      for (const { place } of prepared) await this.#containers.clear(place);
       if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
       for (const unit of prepared) {
         new LocalGate(unit.place).open(epoch);
@@ -136,7 +138,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       for (const unit of prepared) {
         const gate = new LocalGate(unit.place);
         if (!gate.isShut || this.#gateIgnorers.has(unit.place.name)) {
-          await stopProcesses(unit.place, unit.definition);
+          await this.#containers.stop(unit.place, unit.definition);
           gate.shut();
           this.#gateIgnorers.delete(unit.place.name);
         }
@@ -165,7 +167,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         .map((name) => folder.place(name))
         .filter((place) => this.#gateIgnorers.has(place.name) || !new LocalGate(place).isShut);
       const stops = places.map((place) =>
-        this.#trackStop([place.name], stopProcesses(place, stopOptionsOf(place))),
+        this.#trackStop([place.name], this.#containers.stop(place, stopOptionsOf(place))),
       );
       const results = await Promise.allSettled(stops);
       for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -178,7 +180,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     if (accepted.kind !== 'done') return accepted;
     // Unlike `stopUnits`, this includes the units that wait behind a shut gate.
     const stopping = this.#locked('programs', epoch, async (folder) => {
-      for (const name of units) await stopProcesses(folder.place(name), stopOptionsOf(folder.place(name)));
+      for (const name of units)
+        await this.#containers.stop(folder.place(name), stopOptionsOf(folder.place(name)));
     });
     void this.#trackStop(units, stopping);
     return accepted;
@@ -290,8 +293,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   async containerUnits(units: readonly string[]): Promise<readonly ContainerFault[]> {
-    const faultsOf = async (unit: string) =>
-      containerFaultsOf(this.#openFolder().place(unit), this.#definitionOf(unit));
+    const faultsOf = async (unit: string) => containerFaultsFor(this.#openFolder().place(unit));
     return (await Promise.all(units.map((unit) => faultsOf(unit).catch(() => [])))).flat();
   }
 

@@ -3,6 +3,7 @@ import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { listedCopies, parseIndexLine } from '../../../ports/files/copy-index.ts';
 import { splitAt } from '../../../ports/files/split-at.ts';
+import { withContainerDoubt } from './container-report.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, redisUnitView, timerView } from './unit-show.ts';
@@ -58,8 +59,9 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
       : (index === 0 ? redisUnitView : programView)(name, own, uptime);
     const gate = gateStates.find((state) => lines.includes(`gate ${index} ${state}`));
     if (view === undefined) return view;
+    const doubt = lines.find((line) => line.startsWith(`container ${index} `));
     return {
-      ...view,
+      ...withContainerDoubt(view, doubt),
       ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),

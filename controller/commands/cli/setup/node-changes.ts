@@ -281,17 +281,13 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
   return changes;
 }
 
-/** Warns of each program whose container could outlive its unit, or cannot wait at its gate. */
+/** Warns of each program whose container a stop may not end. */
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
   const byNode = nodes.map(async ({ name, login }) => {
     const script = await containerScript(call);
-    return containerFindingsOn(
-      group.spec,
-      { name },
-      containerFaultsIn((await asRoot(login, script)).split('\n')),
-    );
+    return containerFindingsOn(name, containerFaultsIn((await asRoot(login, script)).split('\n')));
   });
   return (await Promise.all(byNode)).flat().map(({ message }) => message);
 }
