@@ -125,6 +125,10 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     downInPauseAt: data === undefined && group.spec.paused ? now : before.downInPauseAt,
     leavingSince: node.isLeaving ? (before.leavingSince ?? now) : undefined,
     exitedSince: hasExited(node) ? (before.exitedSince ?? now) : undefined,
+    previousExitAt:
+      run?.runId === before.run?.runId
+        ? before.previousExitAt
+        : (before.exitedSince ?? before.loadingSince ?? now),
     hostMissingSince:
       data !== undefined && host.state === 'silent' ? (before.hostMissingSince ?? now) : undefined,
     closedAt: closedAtNow(group, node),

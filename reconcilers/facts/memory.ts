@@ -222,6 +222,8 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly redisDownSince?: number | undefined;
   /** Since when (ms) every probe has found its port closed, and no host a running Redis. */
   readonly exitedSince?: number | undefined;
+  /** By when (ms) the process before that of `run` had exited. */
+  readonly previousExitAt?: number | undefined;
   /** Since when (ms) its Redis has answered without its host. */
   readonly hostMissingSince?: number | undefined;
   /** When (ms) a probe last found its port closed. Cleared by any sign of a new process. */

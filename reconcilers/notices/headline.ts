@@ -88,8 +88,8 @@ type Source = Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> & {
 const impacts = { yes: 'Writes are down.', maybe: 'Writes may be down.' } as const;
 
 /** Says what a fault of the primary means for writes. In other outages, the fact itself says what is down. */
-function impactOf(worst: ReportedFinding, problems: readonly ReportedFinding[]): string {
-  const writesDown = areWritesDown(worst, problems);
+function impactOf(worst: ReportedFinding, { findings = [] }: Source): string {
+  const writesDown = areWritesDown(worst, findings);
   return writesDown === undefined ? '' : impacts[writesDown];
 }
 
@@ -106,7 +106,7 @@ export function headlineOf(status: Source): Headline | undefined {
   const [worst] = problems;
   if (worst !== undefined && isOutage(worst)) {
     const obstacle = obstacleTo(worst, problems);
-    if (obstacle !== undefined) return layOut([impactOf(worst, problems)], obstacle, worst);
+    if (obstacle !== undefined) return layOut([impactOf(worst, status)], obstacle, worst);
   }
   if (transition !== undefined) {
     const { kind, from, to } = transition;
@@ -124,7 +124,7 @@ export function headlineOf(status: Source): Headline | undefined {
     return delay === undefined ? { message, short, details: [] } : layOut([message], delay);
   }
   if (worst === undefined) return undefined;
-  if (isOutage(worst)) return layOut([impactOf(worst, problems)], worst);
+  if (isOutage(worst)) return layOut([impactOf(worst, status)], worst);
   const isAboutPrimary =
     worst.condition === 'PrimaryAvailable' ||
     hasMoved(worst.reason) ||
