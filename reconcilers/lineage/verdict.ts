@@ -42,9 +42,22 @@ export function verdictWithAssumedOffset(
 ): Verdict {
   const position = withKnownIdle(expected, probes);
   const verdict = verdictOn(ledger, server, position);
+  if (verdict.kind === 'lacksWrites' && verdict.by === 'history') {
+    const bytes = missingBytes(withoutAofProofs(ledger), position, server) ?? verdict.bytes;
+    return bytes < verdict.bytes
+      ? { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: 'files' }
+      : verdict;
+  }
   if (verdict.kind !== 'unknown' || verdict.by !== 'keys') return verdict;
   return { ...verdict, bytes: withoutPings(position, position.offset - assumedOffset) };
 }
+
+/**
+ * Drops what was proved to be in the AOF that a restart loaded. Such a proof ends at a standby's offset, and says
+ * nothing of the writes that this standby lacked.
+ */
+const withoutAofProofs = (ledger: Ledger): Ledger =>
+  ledger.map((entry) => (entry.restart?.aofBytes === undefined ? entry : { ...entry, includes: [] }));
 
 /** True if a restarted server's AOF is longer than at the probe `seen`, apart from the deletions of expired keys. */
 export const hasAofGrown = (server: Server, seen: LastSeen): boolean =>

@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LastSeen } from '../../../crd/status.ts';
 import type { Server } from '../../../reconcilers/lineage/history.ts';
-import { lossOf, mayHaveCaughtUp, verdictOn } from '../../../reconcilers/lineage/verdict.ts';
+import {
+  lossOf,
+  mayHaveCaughtUp,
+  verdictOn,
+  verdictWithAssumedOffset,
+} from '../../../reconcilers/lineage/verdict.ts';
 
 /** The successor has the old primary's stream up to 1000. */
 const successor = {
@@ -87,3 +92,14 @@ for (const [event, entry] of [
     const returned: Server = { ...file, replicationId: 'back', runId: 'run', role: 'primary' };
     assert.equal(lossOf(ledger, successor, { lastSeen: { ...old, time: '' }, returned }).bytes, 0);
   });
+
+test("a proof that a restarted primary has a lagging standby's writes does not make the later ones lost", () => {
+  const lostWith = (lostBytes: number): number => {
+    const restart = { ...old, lostBytes, aofBytes: 5_000 };
+    const includes = [{ replicationId: 'old', offset: 200, since: 0 }];
+    const ledger = [{ replicationId: 'other', node: 'a', restart, includes }];
+    const server = { replicationId: 'other', offset: 0, keys: 10 };
+    return verdictWithAssumedOffset(ledger, server, old, { assumedOffset: 1000, probes: [] }).bytes;
+  };
+  assert.deepEqual([0, 300, 900].map(lostWith), [0, 300, 800]);
+});
