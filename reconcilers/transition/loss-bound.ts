@@ -4,6 +4,7 @@
  * reports how long they went on.
  */
 import type { LastSeen, Transition } from '../../crd/status.ts';
+import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { endedHistories, lastSeenOnRecord } from '../facts/last-seen.ts';
@@ -44,7 +45,7 @@ export function unreplicatedSeconds(
   // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
   if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
   const afterProbeMs =
-    wroteUntil(old, group) -
+    Math.min(wroteUntil(old, group), lastWriterExitAt(old) ?? group.now) -
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
   // If the old primary answers, the successor's last contact may be with a restarted process, so only the probe counts.
   const afterContactMs = old.data === undefined ? unreplicatedMs(successor, old, group) : afterProbeMs;
@@ -53,6 +54,13 @@ export function unreplicatedSeconds(
   if (wasHeardAtItsEnd && wasIdle(probe, successor, group)) return 0;
   // At least 1 ms, which rounds up to 0.1 s, because 0 would report that no write can be missing.
   return Number.isFinite(boundMs) ? toSecondsCeil(Math.max(1, boundMs)) : undefined;
+}
+
+/** If the node has restarted and accepted no write since, returns by when (ms) its previous process had exited. */
+function lastWriterExitAt({ data, memory: { run, previousExitAt } }: NodeFacts): number | undefined {
+  if (data === undefined || data.runId !== run?.runId) return undefined;
+  const hasStayedEmpty = data.keys === 0 && run.hasChanged !== true;
+  return isClosedSinceStart(data) || hasStayedEmpty ? previousExitAt : undefined;
 }
 
 /** Returns the old primary's last probe of the stream that the successor replicated. */

@@ -183,3 +183,20 @@ test('a probe of a process that came back empty does not shorten the bound on wh
   const lost = { kind: 'Failover', from: 'a', to: 'b', how: 'promote', cause: 'PrimaryRestartedStale' };
   assert.equal(Math.floor(unreplicatedSeconds(facts, lost as Change, emptied) ?? 0), 120);
 });
+
+test('the time for which a primary was down or empty in a pause does not count as lost writes', async () => {
+  const group = await settledGroup(['a', 'b']);
+  const { world } = group;
+  await runWithWrites(group, 3_000);
+  group.edit({ paused: true });
+  await runWithWrites(group, 2_000);
+  endProcess(world.get('a'), 'crashed', world.now);
+  await runLoop(group, 10);
+  startProcess(world.get('a'), world.now);
+  await runLoop(group, 10);
+  assert.equal(world.writesOn('a').length, 0);
+  group.edit({ paused: false });
+  assert.ok(await group.settle());
+  const { to, unreplicatedSeconds: seconds = Infinity } = group.status.lastTransition ?? {};
+  assert.deepEqual([to, seconds <= 2], ['b', true], `up to ${seconds} s`);
+});
