@@ -19,8 +19,8 @@ export async function runTask<Kind extends Task['kind']>(
   terminal: Terminal,
   access: GroupAccess,
   { to, ...task }: Task & { readonly kind: Kind } & Pick<LocalOptions, 'to'>,
+  progress: LiveProgress = new LiveProgress(terminal),
 ): Promise<{ readonly result: TaskResults[Kind]; readonly runBy: TaskContext['runBy'] }> {
-  const progress = new LiveProgress(terminal);
   const stopper = new AbortController();
   const control = { say: (step: string) => progress.step(step), signal: stopper.signal };
   const interrupt = (): void => stopper.abort(new UnderstudyError('Interrupted', 'Cancelled.'));

@@ -21,6 +21,7 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
+import type { LiveProgress } from '../live-progress.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -175,6 +176,7 @@ export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,
   { ahead, bytes, supplied, directory }: Restore,
+  progress: LiveProgress,
 ): Promise<void> {
   // `ahead` names the first part, if there are two. A controller of 0.4.0 omits it, but splits only large backups.
   if (ahead === undefined && !isLarge(bytes)) return;
@@ -182,11 +184,12 @@ export async function finishUndoBackup(
   const { status } = await access.record();
   const joined =
     supplied === true
-      ? joinBackups({ group, status, secrets, say: (step) => terminal.err(`${step}\n`) }, directory)
-      : runTask(terminal, access, { kind: 'backup', onlyJoin: true }).then(({ result }) => result);
+      ? joinBackups({ group, status, secrets, say: (step) => progress.step(step) }, directory)
+      : runTask(terminal, access, { kind: 'backup', onlyJoin: true }, progress).then(({ result }) => result);
   const { warnings } = await joined.catch((cause: unknown) => ({
     warnings: [`The backup for --undo can be restored, but may be in two parts. ${errorText(cause)}`],
   }));
+  progress.end();
   for (const warning of warnings)
     terminal.err(`${warning}\nTo join them, run: ${storeCommand(access, directory, 'backup')}\n`);
 }

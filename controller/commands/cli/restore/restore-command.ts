@@ -71,8 +71,7 @@ async function restoreWhole(
     const result = await runRestore(access, request, (step) => progress.step(step));
     if (result === undefined) return noController(access);
     const outcome = await outcomeOf(access, result, progress);
-    progress.end();
-    if (result.running !== undefined) await finishUndoBackup(terminal, access, result.running);
+    if (result.running !== undefined) await finishUndoBackup(terminal, access, result.running, progress);
     return outcome;
   } finally {
     progress.end();
