@@ -29,11 +29,13 @@ export function currentStatus(recorded: Status, probed: Status, now: number): St
     (recorded.conditions ?? []).every((known) => known.type !== observed.type || isHealthy(known));
   const worsened = (probed.conditions ?? []).filter(isWorse);
   const known = recorded.conditions.map((one) => worsened.find(({ type }) => type === one.type) ?? one);
+  // Only the controller compares keys, so only it knows whether a node needs a snapshot.
+  const added = (probed.findings ?? []).filter(({ reason }) => reason !== Reason.PreservingData);
   return {
     ...recorded,
     ...(probed.currentPrimary === undefined ? {} : { currentPrimary: probed.currentPrimary }),
     conditions: [...new Set([...known, ...worsened])],
-    findings: sortedFindings([...findings, ...(probed.findings ?? [])]),
+    findings: sortedFindings([...findings, ...added]),
   };
 }
 

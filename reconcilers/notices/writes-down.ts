@@ -25,9 +25,16 @@ const doubtfulReasons: readonly string[] = [
   Reason.NoPrimaryKnown,
 ];
 
+const refusalReasons: readonly string[] = [Reason.PrimaryRefusesWrites, Reason.WritesPaused];
+
 /** Whether the finding says how the primary has failed, and not what keeps another node from taking over. */
 export const isPrimaryFailure = ({ condition, reason }: ReportedFinding): boolean =>
   condition === 'PrimaryAvailable' && (provenReasons.includes(reason) || reason === Reason.PrimaryHostDown);
+
+/** True if the node with the fault accepts no writes, and there is no second primary that may. */
+const isSeenRefusing = (fault: ReportedFinding, others: readonly ReportedFinding[]): boolean =>
+  others.some(({ reason, subject }) => refusalReasons.includes(reason) && subject === fault.subject) &&
+  !others.some(({ reason }) => reason === Reason.SplitBrain);
 
 /** What `fault` means for writes, given the `others` beside it. Undefined: it says nothing about them. */
 export function areWritesDown(
@@ -36,6 +43,7 @@ export function areWritesDown(
 ): 'yes' | 'maybe' | undefined {
   if (fault.condition !== 'PrimaryAvailable') return undefined;
   const isIsolated = [fault, ...others].some(({ reason }) => reason === Reason.PrimaryIsolated);
-  if (isIsolated || doubtfulReasons.includes(fault.reason)) return 'maybe';
+  if (isIsolated) return 'maybe';
+  if (doubtfulReasons.includes(fault.reason)) return isSeenRefusing(fault, others) ? 'yes' : 'maybe';
   return provenReasons.includes(fault.reason) ? 'yes' : undefined;
 }

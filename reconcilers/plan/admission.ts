@@ -9,6 +9,7 @@ import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-
 import { worded } from '../facts/wording.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
+import { deadLink } from '../primary/data-wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isUnlinked, type Preservation, preserveStep } from './preserve.ts';
 
@@ -51,8 +52,10 @@ export function whyNotAdmitted(
   // A replica that started from an old config file counts as guarded: it gets its guard in this pass, before a resync.
   if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
   const pending = atRisk(group, node, source);
-  // Begin no snapshot until the link is down. After a power loss, the old link still shows as up for a moment.
-  return pending === undefined || isUnlinked(node.replica) ? pending : { finding: pending.finding };
+  if (pending === undefined || isUnlinked(node.replica)) return pending;
+  // Begin no snapshot until the link is down. After a power loss or in a partition, the old link still shows as up.
+  const isDead = node.replica.link === 'up' && source.data?.replicationId !== node.replica.replicationId;
+  return { finding: isDead ? deadLink({ node, from: source }) : pending.finding };
 }
 
 /** Plans to make `replicas` the only nodes that `source` admits. Returns no action if that is so already. */

@@ -186,7 +186,7 @@ function notCopiedFinding(group: GroupFacts, node: NodeFacts, primary: string, o
   const giveUp = acceptDataOf(group, primary);
   const choices =
     offer === undefined
-      ? say`${otherNodesText === '' ? 'To give that data up' : `To give up that data${otherNodesText}`} instead, run: ${giveUp}`
+      ? say`To give up the data of ${name}${otherNodesText} instead, run: ${giveUp}`
       : paragraph(
           `There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.`,
           say`To make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}`,

@@ -23,7 +23,7 @@ export function askForData(finding: Finding, { group, node, from }: Candidacy): 
     from.data === undefined
       ? {
           step: howToRevive(from, ' with its data'),
-          more: say`To give that data up instead, run: ${command}`,
+          more: say`To give up the writes that only ${from.name} has, and continue with ${node.name}, run: ${command}`,
         }
       : { more: say`To continue with the data of ${node.name}, and give up what it lacks, run: ${command}` };
   return worded({ ...finding, asksForData: true }, worded(advice));
@@ -37,6 +37,15 @@ export const unrelatedData = ({ node, from }: Candidacy): Finding =>
     reason: Reason.CandidateHistoryUnknown,
     fact: `Nothing shows that ${node.name} has the writes of ${from.name}.`,
     why: 'Its data may be an older copy, or unrelated.',
+  });
+
+/** For a replica whose link is up in INFO, but leads to a process that has exited. */
+export const deadLink = ({ node, from }: Pick<Candidacy, 'node' | 'from'>): Finding =>
+  worded({
+    reason: Reason.CandidateLinkDown,
+    fact: `${node.name} receives nothing from ${from.name}.`,
+    why: `Its link is from before Redis on ${from.name} restarted, and it has not noticed that yet.`,
+    step: `If this lasts, check the network between ${node.name} and ${from.name}.`,
   });
 
 export const tooFarBehind = ({ node, from }: Candidacy): Finding => ({

@@ -7,6 +7,7 @@ import { positionAcrossRestart, restartOnRecord } from '../facts/replication/res
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
+import { isEarlier } from '../lineage/estimate.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { type Verdict, verdictOn } from '../lineage/verdict.ts';
@@ -14,8 +15,10 @@ import type { Finding } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { latestObservation } from '../transition/progress.ts';
 import type { Candidacy } from './candidacy.ts';
+import { linkDown } from './candidate-wording.ts';
 import {
   askForData,
+  deadLink,
   emptiedNode,
   incompleteData,
   lostContact,
@@ -53,12 +56,21 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   if (verdict.by !== 'history') {
     // Allow it in a failover if `from` still answers, as after a demotion by hand, and the node has most of its keys.
     if (fromData !== undefined && !planned && !lacksMostOf(pastOf(group), data, fromData)) return undefined;
-    return withGiveUpAdvice(candidacy, unrelatedData(candidacy));
+    return whyNotReconnected(candidacy) ?? withGiveUpAdvice(candidacy, unrelatedData(candidacy));
   }
   // safeguard: max-lag
   if (verdict.bytes <= maxLagBytes) return undefined;
   return withGiveUpAdvice(candidacy, tooFarBehind(candidacy));
 };
+
+/** For a replica that has not resynced since its primary restarted: its link is the fault, and not its data. */
+function whyNotReconnected(candidacy: Candidacy): Finding | undefined {
+  const { group, node, from, isStale } = candidacy;
+  const [{ replica, follows }, { primary }] = [node, from];
+  if (replica === undefined || primary === undefined || follows !== from.name || isStale) return undefined;
+  if (!isEarlier(ledgerOf(group), replica.replicationId, primary)) return undefined;
+  return replica.link === 'up' ? deadLink(candidacy) : linkDown(candidacy);
+}
 
 /**
  * Returns the node's data, unless it restarted as a replica with data that no replication ID links to its last probe.

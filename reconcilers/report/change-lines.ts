@@ -117,7 +117,7 @@ const secondsBetween = (from: string, to: string): number =>
 const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
   outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
 
-/** A shorter outage (s) is reported only as part of a change of primary, or if its length is unknown. */
+/** A shorter outage (s) is reported only as part of a change of primary, if Redis exited, or if its length is unknown. */
 const minReportedSeconds = 5;
 
 /** After these, the old primary may only have been cut off, and have worked until it was fenced. */
@@ -153,7 +153,8 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   const seconds = secondsInto(outage, outage?.endTime);
   const [changes, downtime] = [changesInOutage(status), outageDowntime(status)];
   if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
-  if (changes.length === 0 && seconds < minReportedSeconds && !outage.atLeast) return undefined;
+  const isBrief = seconds < minReportedSeconds && !outage.atLeast;
+  if (isBrief && changes.length === 0 && outage.cause !== Reason.PrimaryProcessDead) return undefined;
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
   const began = `it began ${outage.atLeast ? 'no later than' : 'at'} ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {

@@ -1,6 +1,12 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
-import { type HostView, isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
+import {
+  type HostView,
+  isBehindGate,
+  type NodeObservation,
+  type ReplicaView,
+} from '../../../reconcilers/facts/observation.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
+import { hears } from '../../../reconcilers/facts/replication/replication-link.ts';
 import { isFailureRecorded } from '../../../reconcilers/findings/group-state.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
@@ -34,7 +40,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   const tail = [unitsCell(groupView, node.host, isPrimary), hostCell(groupView, node)];
   if (redis.state !== 'answers') return [name, none, bad(redis.state), none, none, none, none, ...tail];
   const replica = redis.role === 'replica' ? redis : undefined;
-  const link = replica === undefined ? none : replica.link === 'up' ? { text: 'up' } : bad(replica.link);
+  const link = replica === undefined ? none : linkCell(groupView, replica);
   const lastIo = replica?.lastIoSeconds === undefined ? none : { text: `${replica.lastIoSeconds} s` };
   const role = redis.role === 'primary' && !isPrimary ? bad(redis.role) : { text: redis.role };
   const memory = { text: formatBytes(redis.usedMemoryBytes) };
@@ -48,6 +54,16 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
     memory,
     ...tail,
   ];
+}
+
+/** Redis calls a link up until `repl-timeout`, even if the process at its other end is gone. */
+function linkCell({ situation: { spec, observation } }: GroupView, replica: ReplicaView): Cell {
+  if (replica.link !== 'up') return bad(replica.link);
+  const hasSource = observation.nodes.some(
+    ({ redis }) =>
+      redis.state === 'answers' && redis.role === 'primary' && redis.replicationId === replica.replicationId,
+  );
+  return hasSource || hears(replica, spec.failover) ? { text: 'up' } : bad('stalled');
 }
 
 /** Summarizes a node's programs. "held": stopped by the operator. "waiting": a warm program that awaits a promotion. */

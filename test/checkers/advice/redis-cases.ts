@@ -180,7 +180,7 @@ export const redisCases: readonly RedisCase[] = [
       await stage.a.fill(500, { prefix: 'more', replicas: 0 });
       stage.startController();
     },
-    givesUp: /To give that data up/,
+    givesUp: /To give up the data of b/,
   },
   {
     reason: 'ManualChangeUndone',
@@ -229,7 +229,7 @@ export const redisCases: readonly RedisCase[] = [
       await stage.a.kill();
       await stage.b.start();
     },
-    givesUp: /To give that data up/,
+    givesUp: /To give up the writes that only a has/,
   },
   {
     reason: 'CandidateHistoryUnknown',
@@ -240,7 +240,7 @@ export const redisCases: readonly RedisCase[] = [
       rmSync(join(b.directory, 'dump.rdb'));
       await b.start();
     },
-    givesUp: /To give that data up/,
+    givesUp: /To give up the writes that only a has/,
   },
   {
     reason: 'ActionIneffective',

@@ -174,3 +174,13 @@ test('the headline is short for every reason, whatever its message, alone or as 
         if (one.severity !== 'info') assert.notEqual(headline([one]), undefined, reason);
       }
 });
+
+test('writes are said to be down, and not that they may be, if the primary is seen to refuse them', () => {
+  const stale = finding(Reason.PrimaryRestartedStale, say`b has lost data.`, { ...ofPrimary, subject: 'b' });
+  const refuses = finding(Reason.PrimaryRefusesWrites, say`b accepts no writes meanwhile.`, {
+    subject: 'b',
+    cause: 'PrimaryRestartedStale/b',
+  });
+  assert.match(headline([stale])?.message ?? '', /^Writes may be down/);
+  assert.match(headline([stale, refuses])?.message ?? '', /^Writes are down/);
+});

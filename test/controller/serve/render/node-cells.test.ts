@@ -38,3 +38,16 @@ test('programs that a probe finds between two crashes are only called started', 
   assert.deepEqual(unitsCells({ status }), ['2 started', 'stopped']);
   assert.deepEqual(unitsCells({ status, controllerRunning: false }), ['2 running', 'stopped']);
 });
+
+test('a link that Redis calls up is shown as stalled if nothing has come for long from a primary that is gone', () => {
+  const linkCell = (lastIoSeconds: number, isPrimaryGone: boolean) => {
+    const nodes = healthyNodes.map((node) => {
+      const { redis } = node;
+      if (redis.state === 'answers' && redis.role === 'replica')
+        return { ...node, redis: { ...redis, lastIoSeconds } };
+      return isPrimaryGone ? { ...node, redis: { state: 'refused' as const } } : node;
+    });
+    return nodeCells(groupView({ nodes }), nodes[1] ?? assert.fail())[cellNames.indexOf('link')]?.text;
+  };
+  assert.deepEqual([linkCell(9, true), linkCell(0, true), linkCell(9, false)], ['stalled', 'up', 'up']);
+});
