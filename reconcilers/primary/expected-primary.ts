@@ -65,10 +65,8 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // A handover may have promoted its target before the old primary restarted. An RDB shows that by its replication ID
-  // (`isStale`), but an AOF has none.
-  const mayHaveHandedOver = wasAway && data.previousReplicationId === undefined;
-  if (transition !== undefined && !(isPlanned(transition) && mayHaveHandedOver)) return undefined;
+  // A handover may have promoted its target before the old primary restarted. That is judged like a promotion by hand.
+  if (transition !== undefined && !(isPlanned(transition) && wasAway)) return undefined;
   // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came too late.
   const wasFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.

@@ -45,4 +45,5 @@ for (const hasAof of [true, false])
         ['b', 35, 35],
       );
       assert.equal(group.condition('Ready')?.status, 'True');
+      assert.equal(group.status.lastTransition?.kind, 'Switchover');
     });
