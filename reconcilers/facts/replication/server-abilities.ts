@@ -1,8 +1,12 @@
 /** Compares versions, modules and commands, to decide whether a replica can apply everything that its primary sends. */
 import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { ServerView } from '../observation.ts';
+import { excerpt } from '../outside-text.ts';
 
 type Abilities = ServerView | ServerRecord;
+
+/** Keeps status small. A module that the record omits counts as missing, which at worst causes a full resync. */
+const maxRecordedModules = 32;
 
 export function serverOf(data: ServerView): ServerRecord | undefined {
   const { runId, version, modules, commands, evictsAsReplica, maxMemoryBytes } = data;
@@ -10,7 +14,9 @@ export function serverOf(data: ServerView): ServerRecord | undefined {
   return {
     runId,
     version,
-    ...(modules !== undefined && { modules: [...modules] }),
+    ...(modules !== undefined && {
+      modules: modules.slice(0, maxRecordedModules).map((name) => excerpt(name)),
+    }),
     ...(commands !== undefined && { commands }),
     ...(evictsAsReplica === true && maxMemoryBytes !== undefined && { evicts: true }),
   };

@@ -2,10 +2,12 @@
  * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory` below the
  * memory in use. An edit of that value is applied once, whatever it costs. Without an edit, `isCostAcceptable` decides.
  */
+
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { ServerView } from '../../facts/observation.ts';
+import { excerpt } from '../../facts/outside-text.ts';
 import { isAofUnsaved } from './first-aof.ts';
 import { isManaged } from './imposed-settings.ts';
 import { canonical } from './redis-config.ts';
@@ -51,9 +53,10 @@ export function editOnRecord(
   const shown = data?.config[name];
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
-  const { replaces = shown } = edit;
+  const present = excerpt(shown);
+  const replaces = excerpt(edit.replaces ?? shown);
   // `replaces` is the node's value at the time of the edit. The edit ends once it is applied, or somebody changes that.
-  const hasEnded = replaces !== shown || canonical(shown) === canonical(wanted);
+  const hasEnded = replaces !== present || canonical(shown) === canonical(wanted);
   return hasEnded ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
 
