@@ -8,10 +8,10 @@ import type { ServerView } from '../facts/observation.ts';
 import { firstFew } from '../facts/outside-text.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
-import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { onWall } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
 import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
+import { lastPersistence } from '../primary/awaited-standby.ts';
 import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { chainFindings } from './certificate.ts';
@@ -93,11 +93,9 @@ function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding 
 }
 
 function noPersistence(group: GroupFacts, node: NodeFacts): Finding | undefined {
-  const { name, data } = node;
+  const { name } = node;
   const reason = Reason.NoPersistence;
-  // An unreachable node keeps the finding.
-  const isOff = data === undefined ? wasListed(group.status, reason, name) : !isPersistent(data);
-  if (!isOff) return undefined;
+  if (lastPersistence(group.status, node) !== false) return undefined;
   const remedy =
     presentCost(group, 'save', '900 1') ?? `If its data folder is writable, ${specEdit('save', '900 1')}.`;
   return worded({

@@ -117,7 +117,9 @@ const secondsBetween = (from: string, to: string): number =>
 const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
   outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
 
-/** A shorter outage (s) is reported only as part of a change of primary, if Redis exited, or if its length is unknown. */
+/**
+ * A shorter outage (s) is reported only as part of a change of primary, if Redis exited, or if its length is unknown.
+ */
 const minReportedSeconds = 5;
 
 /** After these, the old primary may only have been cut off, and have worked until it was fenced. */

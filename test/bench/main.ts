@@ -134,7 +134,6 @@ function program(): Command {
     .addOption(
       new Option('--only <measure...>', 'only these; a restore includes its backup').choices(measures),
     )
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: SizesFlags) =>
       print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest), flags),
     );
@@ -142,7 +141,6 @@ function program(): Command {
     .command('aof')
     .description("a crashed primary's return as the standby, with an AOF and with snapshots only")
     .option('--megabytes <number>', 'how much data', positiveInteger, 1_000)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: number; json?: boolean }) =>
       print(await benchAofCost(flags.megabytes, contest), flags),
     );
@@ -151,7 +149,6 @@ function program(): Command {
     .description('switchovers beside FAILOVER, and crashes, by the round trip between the machines')
     .option('--round-trip-ms <number...>', 'the round trips beside 0', ['2', '30', '150'])
     .option('--runs <number>', 'runs of each', positiveInteger, 3)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags & { roundTripMs: string[] }) => {
       const roundTripsMs = [0, ...flags.roundTripMs.map(positiveInteger)];
       print(await benchDistance({ runs: flags.runs, roundTripsMs, contest }), flags);
@@ -160,7 +157,6 @@ function program(): Command {
     .command('steady')
     .description('what one converged group costs while nothing happens')
     .option('--seconds <number>', 'how long to watch', positiveInteger, 60)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { seconds: number; json?: boolean }) => {
       const result = await benchSteady(flags.seconds);
       const lines = Object.entries(result).map(([name, value]) => `${name}: ${value}`);
@@ -170,7 +166,6 @@ function program(): Command {
     .command('idle')
     .description('CPU and memory of all machines of a packaged installation, beside a stock Pacemaker (root)')
     .option('--seconds <number>', 'how long to measure', positiveInteger, 60)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { seconds: number; json?: boolean }) =>
       print(await benchIdle(flags.seconds, contest), flags),
     );
@@ -179,7 +174,6 @@ function program(): Command {
     .description('a planned move, a Redis crash and a fenced power loss, beside a tuned Pacemaker (root)')
     .option('--runs <number>', 'runs of each', positiveInteger, 5)
     .addOption(new Option('--only <event...>', 'only these').choices(Object.keys(causes)))
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags & { only?: string[] }) => {
       const result = await benchPacemaker(flags, contest);
       if (flags.json) return print(result, flags);
@@ -191,7 +185,6 @@ function program(): Command {
     .command('power-loss')
     .description('a power loss of Redis alone, with each kind of fencing, beside three Sentinels (root)')
     .option('--runs <number>', 'runs per contender', positiveInteger, 5)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags) => {
       const result = await benchPowerLoss(flags.runs, contest);
       if (flags.json) print(result, flags);
@@ -201,7 +194,6 @@ function program(): Command {
     .command('docker')
     .description("docker kill of the Compose file's primary, beside three Sentinels (root)")
     .option('--runs <number>', 'runs per contender', positiveInteger, 5)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags) => {
       const result = await benchDocker(flags.runs, contest);
       if (flags.json) print(result, flags);
@@ -211,7 +203,6 @@ function program(): Command {
     .command('kubernetes')
     .description('from a patch of spec.primary to the new primary, on a real API server')
     .option('--runs <number>', 'how many patches', positiveInteger, 20)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { runs: number; json?: boolean }) => {
       const result = await benchPatches(flags.runs, report);
       print(result, flags);
@@ -240,7 +231,6 @@ function program(): Command {
     .option('--no-growth', 'without the tenths')
     .option('--at-rest', 'only what they cost while nothing happens: no tenths, no deaths')
     .option('--profiles <folder>', 'leave profiles of the controller there')
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: ScaleFlags) => {
       const atRest = flags.atRest === true;
       const growth = flags.growth && !atRest && !flags.real;
@@ -262,7 +252,6 @@ function program(): Command {
     .option('--runs <number>', 'runs of each', positiveInteger, 10)
     .option('--cut-seconds <number>', 'how long a partition lasts', positiveInteger, 30)
     .addOption(new Option('--only <figure>', 'only this figure').choices(Object.keys(labParts)))
-    .option('--json', 'one JSON document as the last line')
     .action(async ({ runs, cutSeconds, ...flags }: LabFlags) => {
       const run = flags.only === undefined ? benchLab : labParts[flags.only];
       print(await run({ runs, cutSeconds }, contest), flags);
@@ -272,7 +261,6 @@ function program(): Command {
     .description('how long programs that load for a while are gone, with and without a warm standby (root)')
     .option('--runs <number>', 'switchovers, and as many kills of Redis and rollouts', positiveInteger, 10)
     .option('--load-seconds <number>', 'how long a program loads', positiveInteger, 15)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { runs: number; loadSeconds: number; json?: boolean }) =>
       print(await benchWarm(flags.runs, flags.loadSeconds, contest), flags),
     );
@@ -280,7 +268,6 @@ function program(): Command {
     .command('backup')
     .description('how long writes take while all data is backed up')
     .option('--gigabytes <number>', 'how much data', positiveInteger, 1)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { gigabytes: number; json?: boolean }) => {
       const result = await benchBackup(flags.gigabytes, report);
       print(result, flags);
@@ -291,7 +278,6 @@ function program(): Command {
     .description('CPU and memory of diff and restore --keys')
     .option('--reference <folder>', 'compare with this checkout of c86ff7c, with its packages installed')
     .option('--keys <number>', 'how many', positiveInteger, 1_000_000)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { keys: number; reference?: string; json?: boolean }) => {
       const result = await benchKeys(flags, contest);
       print(result, flags);
@@ -302,7 +288,6 @@ function program(): Command {
     .description('memory while a snapshot is preserved and compared, and failovers meanwhile')
     .option('--megabytes <number...>', 'how much data', ['100', '1000'])
     .option('--runs <number>', 'runs per size', positiveInteger, 3)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: string[]; runs: number; json?: boolean }) =>
       print(
         await benchSnapshot({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, report),
@@ -313,7 +298,6 @@ function program(): Command {
     .command('sftp')
     .description('the SFTP store beside scp, at a round trip of 30 ms')
     .option('--megabytes <number>', 'how much data', positiveInteger, 100)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: number; json?: boolean }) => {
       const result = await benchSftp(flags.megabytes, contest);
       print(result, flags);
@@ -323,7 +307,6 @@ function program(): Command {
     .command('soak')
     .description('switchovers in a row on real hosts, and what is left of them (root)')
     .option('--switchovers <number>', 'how many', positiveInteger, 100)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { switchovers: number; json?: boolean }) => {
       const result = await benchSoak(flags.switchovers, report);
       print(result, flags);
@@ -333,7 +316,6 @@ function program(): Command {
     .command('age')
     .description('what the packaged controller keeps for each probe, at ten times the probe rate (root)')
     .option('--minutes <number>', 'how long it runs; the first quarter is the warm-up', positiveInteger, 60)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { minutes: number; json?: boolean }) => {
       const result = await benchAge(flags.minutes, report);
       print(result, flags);
@@ -343,7 +325,6 @@ function program(): Command {
     .command('heap')
     .description("whether the controller's heap levels off, with a pass every 10 ms")
     .option('--passes <number>', 'how many passes it runs', positiveInteger, 500_000)
-    .option('--json', 'one JSON document as the last line')
     .action(async (flags: { passes: number; json?: boolean }) =>
       print(await benchHeap(flags.passes, report), flags),
     );
@@ -351,12 +332,12 @@ function program(): Command {
     .command('startup')
     .description('understudy --version from the bundle, beside node -e 0')
     .option('--runs <number>', 'runs of each', positiveInteger, 31)
-    .option('--json', 'one JSON document as the last line')
     .action((flags: { runs: number; json?: boolean }) => {
       const result = benchStartup(flags.runs);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
+  for (const command of bench.commands) command.option('--json', 'one JSON document as the last line');
   return bench;
 }
 
@@ -376,7 +357,6 @@ function addBench<C extends Contender>(
   bench
     .command(name)
     .option('--runs <number>', 'runs per contender', positiveInteger, 10)
-    .option('--json', 'one JSON document as the last line')
     .addOption(new Option('--contender <name...>', 'only these').choices(Object.keys(contenders)))
     .action(async (flags: Flags) => {
       const result = await run({

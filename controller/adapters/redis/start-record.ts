@@ -37,7 +37,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
     peers: spec.nodes.flatMap(({ name, redis: { host, port } }) =>
       name === server.name ? [] : [{ name, host, port }],
     ),
-    directives: () => directivesOf(spec, server, saved),
+    directives: () => directivesOf(spec, server, saved, memory),
   };
 }
 
@@ -46,6 +46,7 @@ async function directivesOf(
   spec: FailoverGroupSpec,
   { redis, membership }: Server,
   view: ServerView,
+  memory: StartRecord['memory'],
 ): ReturnType<StartRecord['directives']> {
   const { password } = redis;
   const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.getUserCommand] : [])]);
@@ -63,7 +64,6 @@ async function directivesOf(
     const mark = membership?.markOf(name);
     return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];
   });
-  const memory = memoryOf(spec, view);
   const passwordLine = password?.directive(users, reply.value[1]);
   return {
     kind: 'done',

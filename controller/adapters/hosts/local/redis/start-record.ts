@@ -55,7 +55,8 @@ export class LocalStartRecord {
 
   /** Writes the record if it has changed; `unit` is not called otherwise. Never rejects: the next call retries. */
   store(
-    { memory: _unused, ...record }: StartRecord,
+    // Memory use changes with every probe, and the hook reads it from the directives.
+    { memory: _inDirectives, ...record }: StartRecord,
     epoch: number,
     unit: () => HookedUnit | undefined,
   ): Promise<void> {
