@@ -6,7 +6,7 @@ import type { Status } from '../../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { type CommandOutcome, done, failed, refused } from '../outcome.ts';
-import { moveVerdict } from '../switchover/move-verdict.ts';
+import { longWindowWait, moveVerdict } from '../switchover/move-verdict.ts';
 
 /** The outcome as far as the primary is concerned, or undefined while it moves. */
 export function primaryEffect(status: Status, group: FailoverGroup): CommandOutcome | undefined {
@@ -26,6 +26,8 @@ export function primaryEffect(status: Status, group: FailoverGroup): CommandOutc
     .map(({ message }) => message);
   const inForce = (...lines: string[]): CommandOutcome => done([...lines, ...notes].join('\n'));
   if (paused) return inForce('In force. The group is paused, so nothing changes until it resumes.');
+  const wait = longWindowWait(status, group.spec, 0);
+  if (wait !== undefined) return inForce(`In force. ${primaryText(status)} ${wait}`);
   const isElsewhere = currentPrimary !== primary;
   const asksFailback = isElsewhere && group.metadata.annotations?.[failbackAnnotation] === String(epoch);
   const isAnswered = lastRequestedPrimary === primary && !asksFailback;
