@@ -2,9 +2,9 @@
 
 import type { Status } from '../../crd/status.ts';
 import { openOutage } from '../facts/situation.ts';
-import { programOutage } from '../findings/programs-down.ts';
 import { Reason } from '../reasons.ts';
 import { lacksWrites } from '../report/downtime/faults.ts';
+import { programOutage } from '../report/programs-down.ts';
 import type { Context } from './alert-record.ts';
 
 const hasCriticalAlert = ({ notices }: Status): boolean =>

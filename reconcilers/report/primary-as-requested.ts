@@ -16,7 +16,6 @@ import type { Found, Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
-import { howToFinish } from '../rollout/rollout-wording.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { alreadyFailing, canRevert, trialEnd } from '../transition/roll-back.ts';
@@ -112,7 +111,7 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
     return worded({
       reason: Reason.FailedOver,
       fact: `${current ?? 'No node'} is primary after a rollout.`,
-      step: howToFinish(group, wanted),
+      step: howToFinishRollout(group, wanted),
     });
   const command = say`run: ${understudy(group, 'failback')}`;
   const obstacle = current === undefined ? undefined : failbackObstacle(group, current, wanted);
@@ -137,6 +136,15 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
     );
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return worded({ reason: Reason.FailedOver, fact: `${current ?? 'No node'} is primary ${since}.` }, how);
+}
+
+/**
+ * The step that brings the new code to `node`, which a rollout has left. It ends with `spec.primary` as the primary.
+ */
+export function howToFinishRollout(group: GroupFacts, node: string): Advice {
+  const { spec, status } = group;
+  const flags = status.currentPrimary === spec.primary ? [] : ['--stay'];
+  return say`Once ${node} has the same code, run: ${understudy(group, 'rollout', ...flags)}`;
 }
 
 /** Names the faults for which the primary has left `node`, since a notification may quote this finding alone. */

@@ -1,23 +1,12 @@
 /** Says what the end of a rollout means for the code on the other node. */
 import type { Rollout } from '../../crd/requests/rollout-request.ts';
-import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { understudy } from '../facts/operator-command.ts';
 import { hasStayed } from '../facts/programs/rolling-out.ts';
 import { secondsSince } from '../facts/time/wall-clock.ts';
 import { comparedFiles } from '../primary/standby-readiness.ts';
-import type { Advice } from '../reasons.ts';
+import { howToFinishRollout } from '../report/primary-as-requested.ts';
 import { formatSeconds } from '../report/quantities.ts';
-
-/**
- * The step that brings the new code to `node`, which a rollout has left. It ends with `spec.primary` as the primary.
- */
-export function howToFinish(group: GroupFacts, node: string): Advice {
-  const { spec, status } = group;
-  const flags = status.currentPrimary === spec.primary ? [] : ['--stay'];
-  return say`Once ${node} has the same code, run: ${understudy(group, 'rollout', ...flags)}`;
-}
 
 /** The message of a rollout whose `steps` are all done. */
 export function completionText(group: GroupFacts, { node, steps, startTime }: Rollout): string {
@@ -27,7 +16,7 @@ export function completionText(group: GroupFacts, { node, steps, startTime }: Ro
     rollouts?.last !== undefined && hasStayed(rollouts.last) && node === group.spec.primary;
   if (isSecondHalf || !hasStayed({ outcome: 'Completed', steps }))
     return `The programs were restarted, and ${node} is primary again. ${took}`;
-  const next = howToFinish(group, lastTransition?.from ?? 'every node');
+  const next = howToFinishRollout(group, lastTransition?.from ?? 'every node');
   return `The programs were restarted on ${node}, which stays primary. ${took} ${next.message}`;
 }
 

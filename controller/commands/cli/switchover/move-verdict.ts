@@ -1,7 +1,8 @@
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
-import { nextOpenTime } from '../../../../crd/spec/window-spec.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
+import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
+import { windowOpensAt } from '../../../../reconcilers/facts/time/window-opening.ts';
 import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
 import { hasMoved, Reason } from '../../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
@@ -85,15 +86,12 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
 }
 
 /** Returns the controller's message if a move waits for `switchover.window`, and that stays closed for `seconds`. */
-export function longWindowWait(
-  status: Status,
-  { switchover: { window } }: FailoverGroupSpec,
-  seconds: number,
-): string | undefined {
+export function longWindowWait(status: Status, spec: FailoverGroupSpec, seconds: number): string | undefined {
   const condition = conditionOf(status, 'PrimaryAsRequested');
-  if (condition?.reason !== Reason.WaitingForWindow || window === undefined) return undefined;
+  if (condition?.reason !== Reason.WaitingForWindow) return undefined;
   const now = Date.now();
-  return nextOpenTime(window, now) - now > seconds * 1000 ? condition.message : undefined;
+  const opensAt = windowOpensAt(spec.switchover.window, { now, wall: agreedWall }) ?? now;
+  return opensAt - now > seconds * 1000 ? condition.message : undefined;
 }
 
 /** True once a rollback has started the programs again. A program that is slow to stop delays that. */

@@ -79,7 +79,7 @@ test('drain --wait is refused when files or clocks differ, and says how to go on
   for (const reason of ['FilesDiffer', 'ClocksDiffer']) {
     const { code, text, document } = await drainBlockedBy(undefined, reason);
     assert.deepEqual([code, document.outcome, document.canBeShutDown], [3, 'refused', false]);
-    assert.match(text, /^Do not shut a down yet\..*--force.*The request stays.*undrain a/);
+    assert.match(text, /^Do not shut a down yet\..*--force.*\nThe request stays.*undrain a/);
   }
 });
 

@@ -18,7 +18,9 @@ test('outside switchover.window, the commands say until when a move waits, and -
   assert.equal(asked.code, 3, asked.err);
   assert.match(asked.err, waits);
   assert.match((await stage.command('status')).out, /The move to b waits until/);
-  const synced = await usingGroup({ file: stage.file }, (access) => followGroup(access, { timeout: 5 }, () => undefined));
+  const synced = await usingGroup({ file: stage.file }, (access) =>
+    followGroup(access, { timeout: 5 }, () => undefined),
+  );
   assert.equal(synced.code, 0, synced.text);
   assert.match(synced.text, waits);
   const forced = await stage.command('switchover', 'b', '--force');

@@ -11,11 +11,11 @@ import { isResting } from '../facts/programs/unit-run.ts';
 import { openOutage } from '../facts/situation.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
+import { criticalGraceMs, type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { startedUpProcess } from '../primary/hung-programs.ts';
 import { Reason } from '../reasons.ts';
-import { lacksWrites } from '../report/downtime/faults.ts';
-import { formatTime } from '../report/quantities.ts';
-import { criticalGraceMs, type Found, type Pass, severityOf } from './reported.ts';
+import { lacksWrites } from './downtime/faults.ts';
+import { formatTime } from './quantities.ts';
 
 /** Outages with these causes have findings and notifications of their own. */
 const reportedCauses: readonly string[] = [
