@@ -52,6 +52,8 @@ const mayBePromoted: Check<Candidacy> = (candidacy) =>
 /** Rejects a node that would copy the old primary at its next start, and so lose every write since its promotion. */
 const keepsRoleAtStart: Check<Candidacy> = (candidacy) => {
   const { group, node, from, planned, accepted, isStale, data } = candidacy;
+  // With BestEffort, the operator has accepted that the old primary may do harm when it returns.
+  if (group.spec.failover.fencing === 'BestEffort') return undefined;
   const { transition, failedAttempt } = group.status;
   // A refusal helps only before the node has accepted writes, and while the old primary may still have the data.
   const isDecided = [from.name, transition?.to, failedAttempt?.back].includes(node.name);

@@ -11,7 +11,7 @@ async function staged(t: TestContext, server: RedisServerOptions = {}): Promise<
   t.after(() => stage.stop());
   await stage.startServers({ inSync: true });
   await stage.a.call('SET', 'before', 1);
-  stage.writeGroup({ failover: { fencing: 'BestEffort' } });
+  stage.writeGroup();
   return stage;
 }
 

@@ -34,3 +34,10 @@ for (const [what, options, status = {}, refusal] of cases)
     for (const planned of [true, false])
       assert.match(whyNotTakeOver({ group, node, from, planned })?.message ?? 'none', refusal ?? /^none$/);
   });
+
+test('with fencing BestEffort, a standby that starts as a replica may be promoted', () => {
+  const nodes = { ct101: { memory: unwritable, redis: server(false, 0) } };
+  const group = groupOf({ nodes, failover: { fencing: 'BestEffort' } });
+  const [from, node] = [nodeOf(group, 'ct100'), nodeOf(group, 'ct101')];
+  assert.equal(whyNotTakeOver({ group, node, from, planned: false }), undefined);
+});
