@@ -65,7 +65,8 @@ function hasExitedBeforeGate(
   if (!wasLoading || unit.gate !== 'closed' || begunAt < last.upSince) return false;
   if (host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId)) return false;
   if (ends <= last.ends && !isUnitDown(unit)) return false;
-  const isOwn = unit.lastExit?.isOwn ?? last.stoppingSince === undefined;
+  // Without a record of an exit, a stopped unit may not have run at all, as when a unit that it requires has failed.
+  const isOwn = unit.lastExit?.isOwn ?? (unit.state !== 'stopped' && last.stoppingSince === undefined);
   // A local host cannot tell who has sent a signal.
   return isOwn || resultOfExit(unit) === 'signal';
 }

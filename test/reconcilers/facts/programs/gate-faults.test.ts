@@ -31,11 +31,12 @@ function isShownAsRight(group: SimGroup): boolean | undefined {
   return pageView(view, 'sim', new LagHistory()).nodes[1]?.programs[0]?.isRight;
 }
 
+const cleanExit = { state: 'stopped', lastExit: { result: 'success', isOwn: true } } as const;
 const exits: readonly (readonly [string, number, Partial<SimUnit>])[] = [
   ['exits with 1 between two probes', 0, { state: 'failed' }],
   ['exits with 1 while loading', 3_000, { state: 'failed' }],
-  ['exits with 0 between two probes', 0, { state: 'stopped' }],
-  ['exits with 0 while loading', 3_000, { state: 'stopped' }],
+  ['exits with 0 between two probes', 0, cleanExit],
+  ['exits with 0 while loading', 3_000, cleanExit],
   ['crashes after a long load', 50_000, { state: 'failed' }],
   ['is restarted by systemd after a long load', 50_000, { state: 'starting' }],
   ["hits systemd's start limit", 0, { state: 'failed', restarts: 5 }],
@@ -71,6 +72,16 @@ test('an exit at the gate leaves the program warm', async () => {
     await step(group);
     assert.equal(readiness(group), 'WouldSucceed');
   }
+  assert.equal(bot.state, 'running');
+});
+
+test('a start that systemd cancels before the program has run leaves it warm', async () => {
+  const { group, bot } = await warmGroup();
+  Object.assign(bot, { state: 'stopped', queuedUntil: Number.POSITIVE_INFINITY });
+  while (bot.state !== 'starting') await step(group);
+  bot.state = 'stopped';
+  delete bot.queuedUntil;
+  for (let pass = 0; pass < 20; pass += 1) await step(group);
   assert.equal(bot.state, 'running');
 });
 
