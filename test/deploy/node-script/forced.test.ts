@@ -27,7 +27,7 @@ onShells('the forced command', (stage) => {
   it('says that it is one', async () => {
     assert.equal(
       (await stage().forced(say('hello'))).stdout,
-      'understudy-node 2\nmode forced\nserves looks\nserves orders\ndone\n',
+      'understudy-node 2\nmode forced\nserves looks\nserves orders\nserves clock\ndone\n',
     );
   });
 
