@@ -19,8 +19,6 @@ const ownSettings = [
   // The role, and what the controller sets per node.
   /^(replicaof|masteruser|primaryuser|replica-priority|replica-read-only|replica-ignore-disk-write-errors)$/,
   /^(min-replicas-|repl-backlog-|repl-ping-|repl-diskless-sync-delay$|tls-replication$)/,
-  // Older names of other settings.
-  /slave|_cpulist$/,
 ];
 
 const tuningSettings = [

@@ -5,7 +5,6 @@ import { excerpt, firstFew } from '../facts/outside-text.ts';
 import { releaseOf } from '../facts/replication/server-abilities.ts';
 import { hiddenValuePrefix, laterName, type SettingKind, settingKind } from '../facts/setting-kinds.ts';
 import { worded } from '../facts/wording.ts';
-import { bufferLimit } from '../plan/settings/earlier-settings.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
 import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -78,11 +77,8 @@ function isSameRelease({ version: one }: ServerView, { version: other }: ServerV
   return first?.server === second?.server && first?.release === second?.release;
 }
 
-function valueOn({ config, allSettings }: ServerView, name: string): string | undefined {
-  const value = comparedSettings.includes(name) ? config[name] : allSettings?.[name];
-  // The controller raises the replicas' limit on the primary at times.
-  return name === bufferLimit ? value?.replace(/(slave|replica)( \d+){3} /, '') : value;
-}
+const valueOn = ({ config, allSettings }: ServerView, name: string): string | undefined =>
+  comparedSettings.includes(name) ? config[name] : allSettings?.[name];
 
 const subjectOf = ({ other }: Pair, { name }: DifferingSetting): string => `${other.name}/${excerpt(name)}`;
 

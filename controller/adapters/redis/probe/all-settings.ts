@@ -1,10 +1,17 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { hiddenValuePrefix, settingKind } from '../../../../reconcilers/facts/setting-kinds.ts';
+import { bufferLimit } from '../../../../reconcilers/plan/settings/earlier-settings.ts';
 import { type Answer, type Command, list } from '../answers.ts';
 
 /** The reply has hundreds of settings. All nodes are read in the same interval of our clock, so that they agree. */
 const intervalMs = 10_000;
+
+/** Redis shows these settings under their present names too. */
+const earlierSpelling = /slave|_cpulist$/;
+
+/** The controller raises this part of `client-output-buffer-limit` on the primary at times. */
+const replicaClass = /(slave|replica)( \d+){3} /;
 
 /** It is random, so that nobody can guess a value from its digest. */
 const digestKey = randomBytes(32);
@@ -33,7 +40,9 @@ export class AllSettings {
     const settings: Record<string, string> = {};
     for (let at = 0; at + 1 < words.length; at += 2) {
       const [name = '', value = ''] = [words[at], words[at + 1]];
-      if (settingKind(name) !== 'own') settings[name] = isPlain(name, value) ? value : digestOf(value);
+      if (earlierSpelling.test(name) || settingKind(name) === 'own') continue;
+      const compared = name === bufferLimit ? value.replace(replicaClass, '') : value;
+      settings[name] = isPlain(name, compared) ? compared : digestOf(compared);
     }
     if (!isDeepStrictEqual(settings, this.#known)) this.#known = settings;
   }
