@@ -1,7 +1,7 @@
 # Matches a unit's commands with the containers that its engine lists, for container-record.sh.
 #
 # The input has these lines, in this order:
-#   #container FIELD@@...               a running container (list_containers in engine.sh)
+#   #container FIELD@;@...               a running container (list_containers in engine.sh)
 #   #own LINE, #taken LINE              a recorded container of this unit, or of another
 #   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
@@ -53,7 +53,9 @@ END {
 }
 
 function read_container(line,    field, c) {
-  if (split(line, field, "@@") < 17 || field[1] !~ /^[0-9a-f]+$/ || field[3] !~ /^[0-9]+$/) return
+  # JSON escapes the white space that a command line has as it is.
+  gsub(/\\\\/, " ", line); gsub(/\\[nrt]/, " ", line)
+  if (split(line, field, "@;@") < 17 || field[1] !~ /^[0-9a-f]+$/ || field[3] !~ /^[0-9]+$/) return
   c = ++count
   id[c] = field[1]; pid[c] = field[3]; name[c] = field[2]
   gsub(/[^A-Za-z0-9_.-]/, "", name[c])
@@ -163,6 +165,8 @@ function match_existing(verb, at, c) {
 # Without a name, the container is the first one since the command that has its image, arguments and settings.
 function match_new(at,    wanted, c, best) {
   wanted = option(at, "--name", "--name")
+  # After the image, that is an option of the program.
+  for (c = 1; c <= count; c++) if (arguments[c] ~ /(^| )--name[ =]/ && is_made_by(at, c, "") && !is_name(wanted, c)) wanted = ""
   for (c = 1; c <= count; c++) {
     if (wanted != "" && wanted !~ /[$]/) {
       if (wanted != name[c]) continue

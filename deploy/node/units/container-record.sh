@@ -87,7 +87,10 @@ track_containers() { # STATE
   found=$(keep_containers "$1" "$found")
   printf '%s' "${found:+$found
 }" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
-  [ -z "$found" ] || { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
+  # A client without a container may still be downloading its image.
+  if [ -n "$found" ] || [ -z "$commands" ]; then
+    { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
+  fi
   rm -f "$record/pending" "$record/taken"
   [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open"
   note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"

@@ -65,10 +65,10 @@ list_containers() {
   local ids listed format='' field _
   for field in .ID .Name .State.Pid .HostConfig.RestartPolicy.Name 'json .Created' 'json .State.StartedAt' .Config.Image \
     'json .Config.Cmd' 'json .Config.Env' 'json .HostConfig.Binds' 'json .ExecIDs' .Path; do
-    format="$format{{$field}}@@"
+    format="$format{{$field}}@;@"
   done
   for field in project project.working_dir project.config_files service oneoff; do
-    format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@@"
+    format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@;@"
   done
   # The second command fails if a container is removed between the two.
   for _ in 1 2 3; do

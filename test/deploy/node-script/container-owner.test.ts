@@ -30,7 +30,7 @@ function listed({ name, since = 1, command = ['work'], env = [], folder = '' }: 
     folder === '' ? ['', '', '', '', ''] : ['bots', folder, `${folder}/compose.yaml`, name, 'False'];
   const lists = [command, env, null, null].map((list) => JSON.stringify(list));
   const fields = [idOf(name), `/${name}`, 77, 'no', time, time, 'localhost/bot:latest', ...lists, command[0]];
-  return `#container ${[...fields, ...compose].join('@@')}@@`;
+  return `#container ${[...fields, ...compose].join('@;@')}@;@`;
 }
 
 const client = (command: string): string => `#client ${began * 100} - /opt/bot/ ${command}`;
@@ -55,6 +55,16 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
   "no name, beside another unit's": [client('docker run bot'), [{ ...a, isTaken: true }, b], 'b'],
   'other arguments': [client('docker run bot trade'), [a, { ...b, command: ['trade'] }], 'b'],
   'another variable': [client('docker run -e M=fx bot'), [a, { ...b, env: ['M=fx'] }], 'b'],
+  "the program's own --name": [
+    client('docker run bot --name b'),
+    [{ ...a, command: ['--name', 'b'] }, b],
+    'a',
+  ],
+  'a command of two lines': [
+    client('docker run bot sh -c one two'),
+    [{ ...a, command: ['sh', '-c', 'one\ntwo'] }],
+    'a',
+  ],
   'another image': [client('docker run migrate'), [a], ''],
   'two equal clients': [`${client('docker run bot')}\n${client('docker run --rm bot')}`, [a, b], 'a b'],
   "Podman's monitor": [client(`conmon --api-version 1 -c ${idOf('b')} -n b`), [a, b], 'b'],

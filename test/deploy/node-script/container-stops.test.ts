@@ -10,7 +10,7 @@ import { onShells } from './on-shells.ts';
 const bot = 'bot.service';
 const id = 'c'.repeat(64);
 const time = '"2027-01-01T00:00:00Z"';
-const listed = `${id}@@/bot@@77@@always@@${time}@@${time}@@bot@@null@@null@@null@@null@@work@@@@@@@@@@@@`;
+const listed = `${id}@;@/bot@;@77@;@always@;@${time}@;@${time}@;@bot@;@null@;@null@;@null@;@null@;@work@;@@;@@;@@;@@;@@;@`;
 
 /** An engine with one container, which runs while its process does. */
 const engine = `#!/bin/sh
@@ -49,7 +49,7 @@ onShells("a unit's containers", (stage) => {
   it('a unit is not down while its container runs, and a stop ends that for good', async () => {
     await define('/usr/bin/docker start -a bot');
     await untilRecorded('containers');
-    assert.match((await stage().get('root/container')) ?? '', /@@no@@/, 'the engine would restart it');
+    assert.match((await stage().get('root/container')) ?? '', /@;@no@;@/, 'the engine would restart it');
     await stage().unit(bot, 'failed');
     assert.equal((await probe())?.state, 'stopping');
     assert.equal(await stop(), 'done');
@@ -73,6 +73,13 @@ onShells("a unit's containers", (stage) => {
     await stage().put('root/engine-is-down', '');
     await stage().put('root/proc/76/comm', 'cron\n');
     await untilRecorded('declared');
+    assert.equal(await stop(), 'done');
+  });
+
+  it('a helper container that has ended holds no program when the engine fails later', async () => {
+    await define('/bin/sh -c docker run --rm migrate && bot');
+    await untilRecorded('asked');
+    await stage().put('root/engine-is-down', '');
     assert.equal(await stop(), 'done');
   });
 

@@ -121,7 +121,7 @@ before(async () => {
   group.setIn(['spec', 'failover', 'leaseSeconds'], 15);
   group.setIn(['spec', 'failover', 'cooldownSeconds'], 0);
   await on(controller, `cat >${file}.new; mv ${file}.new ${file}`, String(group));
-  await understudy('setup --yes || :');
+  assert.doesNotMatch(await understudy('setup --yes'), /runs a container/);
   await untilWorking(first);
 });
 afterEach(assertNoOverlap);
