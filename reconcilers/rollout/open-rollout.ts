@@ -5,6 +5,7 @@ import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { recordedPrimary } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { listedUnits } from '../facts/programs/removed-units.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { worded } from '../facts/wording.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
@@ -63,7 +64,7 @@ export function plannedSteps(group: GroupFacts): RolloutStep[] {
 const checkPause: Check<GroupFacts> = (group) => (group.spec.paused ? pausedFinding(group) : undefined);
 
 const programsAreWarm: Check<GroupFacts> = ({ spec }) => {
-  const programs = programsOf(spec);
+  const programs = programsOf({ units: listedUnits(spec) });
   if (programs.length === 0)
     return { reason: Reason.NoUnits, message: 'The group has no services to restart (spec.units).' };
   const cold = programs.filter(({ standby }) => standby !== 'Warm').map(({ name }) => name);
