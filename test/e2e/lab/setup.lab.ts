@@ -104,7 +104,10 @@ test('a new group gets the fast timings on a LAN, and keeps the defaults on a di
 test('a proxy, a changed host key, an obstacle or a missing confirmation changes nothing', async () => {
   assert.match(await exits(2, 'understudy setup alpha far --yes'), /far through ProxyJump/);
   await on(controller, 'echo "10.92.3.28 $(ssh-keygen -yf .ssh/work)" >.ssh/known_hosts');
-  assert.match(await exits(2, 'understudy setup alpha beta --yes'), /key differs .* -R 10\.92\.3\.28/);
+  assert.match(
+    await exits(2, 'understudy setup alpha beta --yes'),
+    /key differs .* old key of 10\.92\.3\.28/,
+  );
   await on(controller, 'rm .ssh/known_hosts');
   await on('ct101', 'systemd-run --unit valkey-sentinel sleep infinity');
   assert.match(await exits(3, 'understudy setup alpha beta --yes'), /valkey-sentinel\.service runs on beta/);
