@@ -7,7 +7,6 @@ import { positionAcrossRestart, restartOnRecord } from '../facts/replication/res
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
-import { isEarlier } from '../lineage/estimate.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { type Verdict, verdictOn } from '../lineage/verdict.ts';
@@ -68,7 +67,8 @@ function whyNotReconnected(candidacy: Candidacy): Finding | undefined {
   const { group, node, from, isStale } = candidacy;
   const [{ replica, follows }, { primary }] = [node, from];
   if (replica === undefined || primary === undefined || follows !== from.name || isStale) return undefined;
-  if (!isEarlier(ledgerOf(group), replica.replicationId, primary)) return undefined;
+  // `files`: a restart on record leads from the replica's replication ID to the primary's.
+  if (verdictOn(ledgerOf(group), primary, replica).by !== 'files') return undefined;
   return replica.link === 'up' ? deadLink(candidacy) : linkDown(candidacy);
 }
 
