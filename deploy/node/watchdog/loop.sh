@@ -83,6 +83,8 @@ watch_once() { # $interval: the pause (s) before the next check
     fence_self $((ends_at + deadline * 100)) "$@"
     # With programs, the message about their stop says why.
     [ $# -gt 0 ] || log_closed_redis
+    # Without an address, no replica could extend the lease again.
+    [ -n "$redis_host" ] || track_redis
     return 0
   fi
   if has_time 1; then tell_state armed; else tell_state carrying-on; fi

@@ -91,6 +91,16 @@ onShells("the search for a node's Redis", (stage) => {
     assert.deepEqual(new Set(closed), new Set([own]));
   });
 
+  it('goes on after the lease has expired, so that a replica can extend it again', async () => {
+    await setUp(stage(), { sockets: {} });
+    await stage().command('redis-cli', `#!/bin/sh\necho "$*" >>'${stage().folder}/state/asked'\n`);
+    await stage().put(`${run}/lease`, '990.00\n');
+    await stage().put('state/after/100200', 'rm state/listeners\n');
+    await stage().put('state/after/100600', `rm ${run}/terms\n`);
+    await stage().run(['watch', group]);
+    assert.match((await stage().get('state/asked')) ?? '', /^-h 127\.0\.0\.1 .*info replication$/m);
+  });
+
   it('keeps the watchdog from any other server, and shows that to a probe', async () => {
     await setUp(stage(), { sockets: cache });
     await stage().command('redis-cli', `#!/bin/sh\necho "$*" >>'${stage().folder}/state/asked'\n`);
