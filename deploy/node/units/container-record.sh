@@ -166,6 +166,8 @@ end_containers() {
   [ -e "$record/open" ] || return 0
   if track_containers down && ids=$(awk '$4 != "shared" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
     ask_engine 4 stop -t 1 $ids >/dev/null
+    # An engine may refuse this only while the container runs.
+    ! grep -q ' restarts$' "$record/containers" || ask_engine 3 update --restart=no $ids >/dev/null
     track_containers down
   fi
   # The engine may hang.

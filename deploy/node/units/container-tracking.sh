@@ -34,7 +34,7 @@ look_at_containers() { # REDISUNIT UNIT...
     ! is_timer "$unit" || recall_jobs "$unit"
     for service in $jobs; do
       enter_record "$service"
-      ! is_tracking_due "$unit" "$word" || detach track_service "$service" "$unit" </dev/null >/dev/null 2>&1 9>&-
+      ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit" </dev/null >/dev/null 2>&1 9>&-
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
     done
   done
@@ -53,6 +53,12 @@ is_tracking_due() { # UNIT MAINPID
   { [ -d "$run" ] || mkdir -p "$run"; } && note "tracked-$real" "$changed $due $state"
 }
 
+# Probes have a raised priority, at which the engine's clients would compete with them and with Redis.
+track_beside_probes() { # SERVICE UNIT
+  local self _
+  read -r self _ </proc/self/stat && renice 0 -p "$self"
+  track_service "$@"
+}
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
   local pids state=down id active began folder text variables real record policies engine_path

@@ -14,6 +14,8 @@ const programs = [
 /** A lab host gives no keyring and no device filter, so the runtime asks for neither. Control groups are the real ones. */
 const runtime = `#!/bin/sh
 for word; do
+  # Docker sends the limits again when it changes a restart policy.
+  [ "$word" != update ] || exit 0
   [ "\${last-}" != --bundle ] || /opt/node/bin/node -e '
     const spec = require(process.argv[1]);
     delete spec.linux.resources;
