@@ -34,7 +34,7 @@ look_at_containers() { # REDISUNIT UNIT...
     ! is_timer "$unit" || recall_jobs "$unit"
     for service in $jobs; do
       enter_record "$service"
-      ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit" </dev/null >/dev/null 2>&1 9>&-
+      ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
     done
   done
@@ -56,6 +56,8 @@ is_tracking_due() { # UNIT MAINPID
 # Probes have a raised priority, at which the engine's clients would compete with them and with Redis.
 track_beside_probes() { # SERVICE UNIT
   local self _
+  # By exec: otherwise the shell keeps a copy of stdout, and the reply does not end.
+  exec </dev/null >/dev/null 2>&1 9>&-
   read -r self _ </proc/self/stat && renice 0 -p "$self"
   track_service "$@"
 }

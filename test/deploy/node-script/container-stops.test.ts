@@ -17,6 +17,7 @@ const engine = `#!/bin/sh
 PATH=/usr/bin:/bin root=\${0%/usr/bin/docker}
 echo "$1" >>"$root/engine-calls"
 [ ! -e "$root/engine-is-down" ] || exit 1
+while [ -e "$root/engine-hangs" ]; do sleep 0.05; done
 case $1 in
   ps) [ ! -e "$root/container" ] || echo ${id} ;;
   container) cat "$root/container" ;;
@@ -56,6 +57,13 @@ onShells("a unit's containers", (stage) => {
     assert.equal(await stage().get('root/container'), undefined);
     assert.equal((await probe())?.state, 'stopped');
     assert.equal(await faults(), null);
+  });
+
+  it('a probe does not wait for the engine', async () => {
+    await define('/usr/bin/docker start -a bot');
+    await stage().put('root/engine-hangs', '');
+    await probe();
+    assert.equal(await record('doubt'), undefined, 'the question has timed out already');
   });
 
   it('a stop has no proof while the engine does not answer', async () => {
