@@ -19,15 +19,15 @@ jobs:
       minutes: 240
       logs: proof
 
-  sealed:
+  artifacts:
     uses: ./.github/workflows/checks.yml
     with:
       command: npm run check:release
       minutes: 20
-      logs: sealed
+      logs: artifacts
 
   release:
-    needs: [ci, proof, sealed]
+    needs: [ci, proof, artifacts]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

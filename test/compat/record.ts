@@ -1,22 +1,19 @@
-// Records what a release offers and writes. Run it once for each release, oldest first, on an idle machine, and commit the result.
+// Records what a release writes. Run it once for each release, oldest first, on an idle machine, and commit the result.
 // Only this script needs the Git history. The release runs with the dependencies of this checkout.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Command, Option } from 'commander';
 import { repository, sourceIn } from '../docs/reference/extract/source-tree.ts';
-import { declaredSurface } from './declared-surface.ts';
-import { recordMeaning } from './meaning/record-meaning.ts';
-import { observedSurface } from './observed-surface.ts';
 import { recordDatabase } from './record-database.ts';
 import { recordGroups } from './record-groups.ts';
 import { recordGuard } from './record-guard.ts';
 import { recordNode } from './record-node.ts';
 import { recordRequests, recordStateDirectory } from './record-state.ts';
-import { releaseFile, surfaceDigest } from './releases.ts';
+import { releaseFile } from './releases.ts';
 import { recordBookkeeping } from './stored/record-bookkeeping.ts';
 import { recordFenceOrder } from './stored/record-fence-order.ts';
 import { recordGit } from './stored/record-git.ts';
@@ -25,22 +22,9 @@ import { recordParts } from './stored/record-parts.ts';
 import { recordRepair } from './stored/record-repair.ts';
 import { recordSnapshots } from './stored/record-snapshots.ts';
 import { recordStart } from './stored/record-start.ts';
-import { growSurfaceList, readSurfaceList, unreleased } from './surface-list.ts';
-import { seal } from './version/sealed-versions.ts';
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
-
-async function recordSurface(root: string, release: string): Promise<void> {
-  await growSurfaceList([...(await declaredSurface(root)), ...(await observedSurface(root))], release);
-  const list = await readSurfaceList();
-  await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(list, release));
-  const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-  await seal(
-    version,
-    [...list.keys()].filter((entry) => list.get(entry) !== unreleased),
-  );
-}
 
 /** Each format, with a source file that shows whether a release has it. */
 const formats = [
@@ -58,8 +42,6 @@ const formats = [
   ['a backup in two parts', 'controller/adapters/backup/join-parts.ts', recordParts],
   ['a fence order', 'crd/status/power-fence-status.ts', recordFenceOrder],
   ['bookkeeping', 'crd/status/internal-status.ts', recordBookkeeping],
-  ['meaning', 'reconcilers/notices/with-notices.ts', recordMeaning],
-  ['the public surface', 'package.json', recordSurface],
 ] as const;
 
 async function assertAnonymous(release: string): Promise<void> {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,9 +12,3 @@ export const releaseFile = (release: string, ...path: readonly string[]): string
 /** The releases whose recording has this file or folder. Earlier ones predate its format. */
 export const releasesWith = (...path: readonly string[]): string[] =>
   releases.filter((release) => existsSync(releaseFile(release, ...path)));
-
-/** Reveals a search and replace that renamed something in the source and in the list alike. */
-export function surfaceDigest(list: ReadonlyMap<string, string>, release: string): string {
-  const entries = [...list.keys()].filter((entry) => list.get(entry) === release).sort();
-  return `${createHash('sha256').update(entries.join('\n')).digest('hex')}\n`;
-}

@@ -9,10 +9,10 @@ import { repository } from '../docs/reference/extract/source-tree.ts';
 import { Deployment } from './deployment.ts';
 import { lostLeaves } from './json-leaves.ts';
 import { installFiles } from './recording.ts';
+import { namesOfLatestRelease } from './reference-names.ts';
 import { releaseFile, releasesWith } from './releases.ts';
 import { requestCases, requestFile } from './request-cases.ts';
 import { advanceOffset } from './sample-data.ts';
-import { readSurfaceList, unreleased } from './surface-list.ts';
 
 const readJson = async (file: string) => JSON.parse(await readFile(file, 'utf8'));
 
@@ -65,8 +65,8 @@ test('every released annotation that a command submits is in a recorded request 
   const recorded = (await Promise.all(files.map(readJson))).flatMap(({ requests }) =>
     Object.keys(requests).filter((name) => requests[name].added.length > 0),
   );
-  const released = [...(await readSurfaceList())].flatMap(([entry, release]) =>
-    release === unreleased ? [] : (/^annotation (.*)/.exec(entry)?.[1] ?? []),
+  const released = namesOfLatestRelease().flatMap(({ name }) =>
+    name.startsWith('understudy.dev/') ? name : [],
   );
   assert.deepEqual(
     released.filter((name) => !recorded.includes(name)),

@@ -31,6 +31,6 @@ await new Command('npm run bench --')
     await runAndRecord(bench, runs, () => run(argumentsOf(bench, runs))).catch((error: Error) =>
       command.error(error.message),
     );
-    console.error('Recorded. To compare the README, run: npm run seal -- --check');
+    console.error('Recorded. To compare the README, run: node test/bench/headline/check.ts');
   })
   .parseAsync();

@@ -6,6 +6,7 @@ import { repository } from './extract/source-tree.ts';
 import { changesPage } from './pages/changes.ts';
 import { commandsPage } from './pages/commands.ts';
 import { conditionsPage } from './pages/conditions.ts';
+import { jsonPage } from './pages/json.ts';
 import { limitsPage } from './pages/limits.ts';
 import { metricsPage } from './pages/metrics.ts';
 import { specPage } from './pages/spec.ts';
@@ -13,6 +14,7 @@ import { specPage } from './pages/spec.ts';
 const pages = {
   spec: specPage,
   commands: commandsPage,
+  json: jsonPage,
   conditions: conditionsPage,
   metrics: metricsPage,
   limits: limitsPage,

@@ -60,7 +60,7 @@ export async function commandsPage(root: string): Promise<string> {
     'A command whose work Ctrl-C cancels, such as a full `restore`, exits with 1. `understudy demo` exits with 130 on Ctrl-C.',
     '## JSON output',
     `Every command has \`--json\`, except ${withoutJson.map(({ name }) => code(name)).join(', ')}.`,
-    'With `--json`, the last line of stdout is one JSON document, and progress goes to stderr. An error has `ok: false`, `exitCode`, `outcome: "error"`, a [`reason`](conditions.md) and a `message`. The `json` entries of `test/compat/surface.txt` list the fields.',
+    '[JSON output](json.md) lists the fields of each command.',
   );
 }
 

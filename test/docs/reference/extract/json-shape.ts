@@ -1,9 +1,7 @@
 import * as ast from 'typescript/ast';
 import { type Checker, type Type, TypeFlags } from 'typescript/sync';
 
-/** Fields that select the variant of an object. They become part of the path: `.actions[](repoint).to`. */
-const discriminators: readonly string[] = ['kind', 'outcome'];
-/** Only the union of all reasons is larger, and reasons are listed once, by themselves. */
+/** Only the union of all reasons is larger, and reasons have their own page. */
 const maxListedValues = 100;
 
 const outcomes: ReadonlyMap<string, string> = new Map([
@@ -54,7 +52,7 @@ const isLiteral = (node: ast.Node): boolean =>
 
 const membersOf = (type: Type): readonly Type[] => (type.isUnionType() ? type.getTypes() : [type]);
 
-export function stringValues(type: Type | undefined): string[] {
+function stringValues(type: Type | undefined): string[] {
   if (type === undefined) return [];
   return membersOf(type).flatMap((member) => (member.isStringLiteralType() ? [member.value] : []));
 }
@@ -191,10 +189,10 @@ export class JsonShape {
   }
 }
 
-/** Without this, a field that one variant loses would be hidden by another variant that has the same field. */
+/** Puts the `outcome` of an object before the paths of its other fields: `(refused).reason`. */
 function byVariant(entries: readonly string[]): string[] {
   // Capitalised values belong to the resource, where they select no fields.
-  const selector = new RegExp(`^\\.(?:${discriminators.join('|')}) = ([a-z]\\w*)$`);
+  const selector = /^\.outcome = ([a-z]\w*)$/;
   const spread = /^\((\w+)\)/;
   const variants = new Set(
     entries.flatMap((entry) => (selector.exec(entry) ?? spread.exec(entry))?.[1] ?? []),
