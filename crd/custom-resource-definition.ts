@@ -65,11 +65,11 @@ function toStructural(node: Schema, path: readonly string[]): Schema {
   return result;
 }
 
-/** Adds a field's old name: the server drops fields that the CRD lacks, and an older controller writes that name. */
+/** Adds a field's former name, or the server would drop it from a stored status before we have read it. */
 function withFormerName(name: string, field: Schema): [string, Schema][] {
   const former = formerNames.get(name);
   if (former === undefined) return [[name, field]];
-  const description = `Former name of ${name}, for older controllers`;
+  const description = `Former name of ${name}, which is only read`;
   return [
     [name, field],
     [former, { ...field, description }],

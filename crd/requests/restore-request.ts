@@ -94,7 +94,7 @@ const common = {
 const openSchema = recordOf('The running restore', {
   ...common,
   supplied: flag('The command reads and writes the backups, not the controller'),
-  wantsAhead: flag('That command may report `ahead`, which 0.4.0 would reject'),
+  wantsAhead: flag('That command may report `ahead`'),
   startTime: utcTime,
   step: z.enum(restoreSteps).describe('The current step'),
   stepTime: utcTime,

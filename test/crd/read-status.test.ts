@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withFormerNames } from '../../crd/former-names.ts';
 import { readStatus } from '../../crd/read-status.ts';
 
 const known = { epoch: 4, currentPrimary: 'b', lastRequestedPrimary: 'a' };
@@ -55,18 +54,8 @@ test('a record with the former names of its fields says the same', () => {
   assert.deepEqual(readStatus(former), { status: current, leftOut: [] });
 });
 
-test('a record is stored under the former names, too: an older controller finds all that it needs', () => {
-  const stored = withFormerNames(current);
-  assert.deepEqual(stored, {
-    ...former,
-    ...current,
-    history: [{ ...lost, unreplicatedSeconds: 12, unheardSeconds: 12 }],
-  });
-  assert.deepEqual(readStatus(stored), { status: current, leftOut: [] });
-});
-
 test('what an older controller changed meanwhile holds, and what it took out is gone', () => {
-  const { unsaved: _saved, ...stored } = withFormerNames({ ...current, ...former });
+  const { unsaved: _saved, ...stored } = { ...current, ...former };
   const { configNotSaved: _written, ...left } = current;
   const read = readStatus({ ...stored, handledPrimary: 'b' });
   assert.deepEqual(read?.status, { ...left, lastRequestedPrimary: 'b' });

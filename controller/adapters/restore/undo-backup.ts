@@ -45,8 +45,8 @@ export async function saveAhead(options: Options): Promise<Backup> {
 
 /**
  * Finishes the backup once the primary refuses writes. Adds the later writes to the snapshot with the ID
- * `ahead`, if the backlog still has them, or else takes a full backup. A restore begun by 0.4.0 has no
- * `ahead`. Throws UnderstudyError.
+ * `ahead`, if the backlog still has them, or else takes a full backup. Without `ahead`, it looks for
+ * the group's own first part. Throws UnderstudyError.
  */
 export async function saveCurrent(options: Options, ahead: string | undefined): Promise<Backup> {
   const { store, before, primary, signal } = options;

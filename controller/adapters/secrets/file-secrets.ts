@@ -46,7 +46,7 @@ export class FileSecrets implements SecretsPort {
     this.#surroundings.masker?.add(current, file === undefined ? undefined : this);
     const value = file === undefined ? { current } : this.#track(file, current, place);
     if (place.passwordOf === undefined) return value;
-    const former = await this.#passwords.remember(place.passwordOf, value.current.reveal(), file);
+    const former = await this.#passwords.remember(place.passwordOf, value.current.reveal());
     return { ...value, former: former.map((password) => new Secret(password)) };
   }
 
@@ -93,7 +93,7 @@ export class FileSecrets implements SecretsPort {
 
   /** Watches the file and returns its value. A password edited only in outer white space stays as Redis knows it. */
   #track(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
-    const inUse = passwordOf && this.#passwords.recall(passwordOf, file)[0];
+    const inUse = passwordOf && this.#passwords.recall(passwordOf)[0];
     const { secret } =
       this.#watched.get(file) ?? this.#watch(file, new WatchedSecret(read.reveal(), isPassword, inUse));
     secret.note(read.reveal());

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
@@ -9,8 +8,6 @@ import { writeDurably } from '../files/durable-write.ts';
 
 /** The current password and four previous ones: the controller can log in to a node that missed that many changes. */
 const maxPasswords = 5;
-/** How long (ms) a file written by 0.3.0 stays after its import, for other groups that use the same password file. */
-const legacyTtlMs = 60_000;
 
 export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
   [...new Set(lists.flat())].slice(0, maxPasswords);
@@ -18,13 +15,6 @@ export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
 /** `owner`: see `ownerOf`. `passwords`: the newest first. */
 const entrySchema = z.object({ owner: z.array(z.string()), passwords: z.array(z.string()) });
 type Entry = z.infer<typeof entrySchema>;
-
-/** Releases up to 0.3.0 kept passwords by the file that they came from. */
-const legacySchema = z.object({
-  value: z.string().optional(),
-  former: z.string().optional(),
-  earlier: z.array(z.string()).optional(),
-});
 
 const nameOf = ({ metadata }: FailoverGroup): string => `${metadata.namespace ?? ''}/${metadata.name}`;
 
@@ -43,21 +33,21 @@ export class GroupPasswords {
     this.#folder = folder;
   }
 
-  /** Returns the group's passwords, newest first. `sourceFile`: the file that the current one comes from. */
-  recall(group: FailoverGroup, sourceFile?: string): readonly string[] {
+  /** Returns the group's passwords, newest first. */
+  recall(group: FailoverGroup): readonly string[] {
     const name = nameOf(group);
-    const entry = this.#entries.get(name) ?? parseFile(this.#path('passwords', name), entrySchema);
-    if (entry === undefined) return sourceFile === undefined ? [] : this.#importLegacy(sourceFile);
+    const entry = this.#entries.get(name) ?? parseFile(this.#path(name), entrySchema);
+    if (entry === undefined) return [];
     return ownerOf(group).some((one) => entry.owner.includes(one)) ? entry.passwords : [];
   }
 
   /** Records the current password before it is used, and returns the previous ones. Never rejects. */
-  async remember(group: FailoverGroup, password: string, sourceFile?: string): Promise<readonly string[]> {
+  async remember(group: FailoverGroup, password: string): Promise<readonly string[]> {
     const name = nameOf(group);
-    const passwords = newestPasswords([password], this.recall(group, sourceFile));
+    const passwords = newestPasswords([password], this.recall(group));
     const entry = { owner: ownerOf(group), passwords };
     this.#entries.set(name, entry);
-    const [path, text] = [this.#path('passwords', name), JSON.stringify(entry)];
+    const [path, text] = [this.#path(name), JSON.stringify(entry)];
     // A failed write is ignored: only a process that starts in the middle of a password change needs the file.
     if (path !== undefined && text !== attempt(() => readFileSync(path, 'utf8')))
       await writeDurably(path, text, 0o600).catch(() => undefined);
@@ -71,18 +61,9 @@ export class GroupPasswords {
     return [...this.#entries.values()].flatMap(({ passwords }) => passwords);
   }
 
-  #importLegacy(sourceFile: string): readonly string[] {
-    const path = this.#path('password', sourceFile);
-    const legacy = parseFile(path, legacySchema);
-    if (path === undefined || legacy === undefined) return [];
-    // The legacy file names no group, so delete it before an unrelated group can use the same password file.
-    setTimeout(() => void rm(path, { force: true }).catch(() => undefined), legacyTtlMs).unref();
-    return [legacy.value ?? [], legacy.former ?? [], legacy.earlier ?? []].flat();
-  }
-
-  #path(prefix: string, key: string): string | undefined {
+  #path(key: string): string | undefined {
     const hash = createHash('sha256').update(key).digest('hex').slice(0, 16);
-    return this.#folder === undefined ? undefined : join(this.#folder, `${prefix}-${hash}`);
+    return this.#folder === undefined ? undefined : join(this.#folder, `passwords-${hash}`);
   }
 }
 

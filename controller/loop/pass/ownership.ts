@@ -159,7 +159,7 @@ export class Ownership {
     const rivals = connections.filter((one) => isLive(one) && !ownAddresses.has(one.address));
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
     this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
-    // Also yield to a newer connection that stays: it belongs to an older release, which never yields.
+    // Also yield to a newer connection that stays: its controller has evidently not yielded to us.
     return rivals.find(
       (one) => hasJustConnected || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5,
     );

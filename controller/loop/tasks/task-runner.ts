@@ -9,7 +9,6 @@ import {
 } from '../../../crd/requests/task-request.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
 import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions.ts';
 import { type Clock, wallNow } from '../../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
@@ -30,9 +29,7 @@ export const timeLimitMs = ({ kind }: Task): number =>
 /** Returns an error if running work conflicts with the task. A backup that only has to wait is queued, not refused. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const conflict = blocker(group, kind, 'refused');
-  // For compatibility with 0.2.0, a backup during a restore fails with exit code 1.
-  const hasOldCode = kind === 'backup' && conflict?.reason === Reason.RestoreInProgress;
-  return conflict && new UnderstudyError(hasOldCode ? 'BackupFailed' : 'AlreadyRunning', conflict.message);
+  return conflict && new UnderstudyError('AlreadyRunning', conflict.message);
 }
 
 interface RunnerOptions {

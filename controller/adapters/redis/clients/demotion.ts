@@ -36,7 +36,7 @@ export class Demotion {
   /** IDs of the subscribers that also block or write, as RESP3 allows. */
   #busySubscribers: readonly number[] = [];
   #late: LateClients | undefined;
-  /** True once no subscriber is left from a demotion by an earlier controller. */
+  /** True once no subscriber is left from a demotion by another controller. */
   #isRidOfOldSubscribers = false;
   #isChecking = false;
 
@@ -138,7 +138,7 @@ export class Demotion {
     return { kind: 'done' };
   }
 
-  /** Kills subscribers older than the demotion, which release 0.4.0 left connected. Newer ones chose the replica. */
+  /** Kills subscribers older than the demotion, if its controller died before it had. Newer ones chose the replica. */
   async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
     const [lines] = await this.#server.list([listSubscribers]);

@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import { withFormerNames } from '../../../../crd/former-names.ts';
 import { leftOutWarning, readStatus } from '../../../../crd/read-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { attempt } from '../../../ports/error-code.ts';
@@ -87,8 +86,7 @@ export async function writeStatusFile(
   copy?: string,
   drafts?: PreparedDrafts,
 ): Promise<string> {
-  const stored = { ...record, status: withFormerNames(record.status) };
-  const text = `${JSON.stringify(stored, undefined, 2)}\n`;
+  const text = `${JSON.stringify(record, undefined, 2)}\n`;
   if (!(await drafts?.commit(text))) await writeWithSpare(file, text, copy, drafts);
   await reserveSpace(spareOf(file));
   void drafts?.prepare();

@@ -1,5 +1,4 @@
 import { apiGroup, type FailoverGroup } from '../../../../crd/failover-group.ts';
-import { withFormerNames } from '../../../../crd/former-names.ts';
 import { validateFailoverGroup } from '../../../../crd/parse.ts';
 import { leftOutWarning, readStatus } from '../../../../crd/read-status.ts';
 import type { Condition, Status } from '../../../../crd/status.ts';
@@ -122,7 +121,7 @@ export function toStored(status: Status, lastValidSpec: string | undefined, obje
   const acceptsStalled = (status.primaryLastSeen ?? lastCheckTime) !== undefined || observedGeneration === 0;
   const failed = acceptsStalled ? whyStalled(status) : undefined;
   return {
-    ...withFormerNames(status),
+    ...status,
     ...(failed && {
       conditions: [...(status.conditions ?? []), { ...failed, type: stalledType, status: 'True' }],
     }),

@@ -65,7 +65,7 @@ export const beatStatement =
   };
 
 /**
- * A controller that cannot see beats (it lacks the rights, or is release 0.4.0) mistakes a beating lease for
+ * A controller that cannot see beats (it lacks the rights) mistakes a beating lease for
  * expired. This trigger cancels its takeover, and rewrites the lease without `beats`. That looks like a
  * renewal, so it waits again.
  */
@@ -82,7 +82,7 @@ const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' =
   AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
   AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
 
-/** Makes every beat sequence readable, since 0.5.0 granted nothing. One unreadable sequence fails a whole pg_dump. */
+/** Makes every beat sequence readable. One unreadable sequence fails a whole pg_dump. */
 const grantReading = `DECLARE name regclass; BEGIN
   FOR name IN SELECT seqrelid FROM pg_sequence JOIN pg_class ON oid = seqrelid
     WHERE relname ~ '^understudy_beat_[0-9a-f]+$' AND pg_table_is_visible(oid) AND pg_has_role(relowner, 'USAGE')

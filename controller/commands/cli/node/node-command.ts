@@ -59,8 +59,7 @@ export async function nodeCommand(
     const isRefused = installed.kind === 'unreached' && installed.refusesKey;
     const advice = `\nThis command logs in to ${node} as ${options.as}. Give a private key that ${options.as} accepts (--identity FILE) or another login (--as LOGIN).`;
     const message = `${installed.message}${isRefused ? advice : ''}`;
-    // `did` and `next` stay in the JSON for older scripts.
-    return failed(message, { outcome: installed.kind, node, message, did: [] as string[], next: message });
+    return failed(message, { outcome: installed.kind, node, message });
   }
   if (how === 'install') await retryLogins(source);
   const nextStep = advice(how, options, controller);

@@ -1,4 +1,4 @@
-import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
+import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { followStatus } from '../../operations/follow-status.ts';
@@ -31,12 +31,11 @@ export function pauseCommand(
 
 async function awaitRead(access: GroupAccess, paused: boolean, seconds: number): Promise<CommandOutcome> {
   const wanted = paused ? 'True' : 'False';
-  const read = await followStatus(access, seconds, (status) => {
-    const isRead = conditionOf(status, 'Paused')?.status === wanted;
-    // Also wait for ResyncGuarded to stop being True: a controller of version 0.2.0 turns that guard off when
-    // it pauses.
-    return isRead && !(paused && isTrue(status, 'ResyncGuarded')) ? true : undefined;
-  });
+  const read = await followStatus(
+    access,
+    seconds,
+    (status) => conditionOf(status, 'Paused')?.status === wanted || undefined,
+  );
   if (read === 'timeout' && (await access.read().catch(() => undefined))?.spec.paused === !paused) {
     const text = `Another command, an edit or a sync has ${paused ? 'resumed' : 'paused'} the group again in ${access.location}.`;
     return timedOut(text, { outcome: read, paused });

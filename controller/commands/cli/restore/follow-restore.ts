@@ -9,7 +9,7 @@ import {
 import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { isLarge, isSecondAttempt } from '../../../../reconcilers/facts/replication/restoring.ts';
+import { isSecondAttempt } from '../../../../reconcilers/facts/replication/restoring.ts';
 import { restoreStepText } from '../../../../reconcilers/restore/restore-plan.ts';
 import { serialQueue } from '../../../adapters/backup/load-queue.ts';
 import { joinBackups } from '../../../adapters/backup/manual-backup.ts';
@@ -143,13 +143,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const nodes = await connectNodes(access);
   const byName = new Map(nodes.map((node) => [node.name, node]));
   let latestStatus: Status = {};
-  const pollJob = () => {
-    const job = poller.runStep(access.group, latestStatus, byName).restoreJob;
-    // `ahead` names the first part of the backup for --undo. A 0.4.0 controller rejects it, and sets no `wantsAhead`.
-    return job === undefined || latestStatus.restores?.open?.wantsAhead === true
-      ? job
-      : { ...job, ahead: undefined };
-  };
+  const pollJob = () => poller.runStep(access.group, latestStatus, byName).restoreJob;
   // The controller subtracts these times from each other, so a step of the wall clock must not show in them.
   const clock = monotonicClock();
   const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: pollJob() } });
@@ -175,11 +169,11 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
 export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,
-  { ahead, bytes, supplied, directory }: Restore,
+  { ahead, supplied, directory }: Restore,
   progress: LiveProgress,
 ): Promise<void> {
-  // `ahead` names the first part, if there are two. A controller of 0.4.0 omits it, but splits only large backups.
-  if (ahead === undefined && !isLarge(bytes)) return;
+  // `ahead` names the first part, if there are two.
+  if (ahead === undefined) return;
   const { group, secrets } = access;
   const { status } = await access.record();
   const joined =

@@ -4,7 +4,6 @@ import type { Status } from '../../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { storeCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { isOriginal, transferSeconds } from '../../../../reconcilers/facts/replication/restoring.ts';
-import { Reason } from '../../../../reconcilers/reasons.ts';
 import { formatAge } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { type Copy, findCopy, NoOwnBackup } from '../../../adapters/backup/find-copy.ts';
@@ -111,14 +110,8 @@ function localCopy(
   });
 }
 
-const exitCode3Reasons: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
-
-/**
- * Builds the error for a refused restore. Refusals that 0.2.0 had keep exit code 2; new ones use 3, like
- * other commands.
- */
-const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
-  new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
+const refusal = (obstacle: string): UnderstudyError =>
+  new UnderstudyError('AlreadyRunning', `No data was restored. ${obstacle}`);
 
 const loadRisk =
   'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running.';
@@ -170,9 +163,9 @@ async function confirmRequest(
   if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
   const idleReason = await whyCannotStart(access);
-  if (idleReason !== undefined) throw refusal(idleReason, access.controllerAdvice.isStuck === true);
+  if (idleReason !== undefined) throw refusal(idleReason);
   const conflict = blocker(await recordedAfterBackup(terminal, access), 'restore');
-  if (conflict !== undefined) throw refusal(conflict.message, exitCode3Reasons.includes(conflict.reason));
+  if (conflict !== undefined) throw refusal(conflict.message);
   if (undo !== true && !id)
     throw new UnderstudyError(
       'BadUsage',

@@ -1,8 +1,6 @@
-import { withFormerNames } from '../../../../crd/former-names.ts';
 import type { Action } from '../../../../reconcilers/action.ts';
 import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { pendingEditCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
-import { keepalive } from '../../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupView } from '../../../serve/render/group-view.ts';
@@ -58,7 +56,7 @@ function planDocument(
     paused: situation.spec.paused,
     lead: verdict,
     epoch,
-    actions: actions.map((action) => actionDocument(action, epoch, situation.spec.redis.config)),
+    actions: actions.map(actionDocument),
     ...(postponed.length > 0 && { heldBack: postponed }),
     ...(costs.length > 0 && { costs }),
     blocked: plan.blocked,
@@ -67,40 +65,9 @@ function planDocument(
   };
 }
 
-/** An action as `plan --json` prints it. Renamed fields also appear under the names that c05b4ec released. */
-export function actionDocument(action: Action, epoch: number, config: object = {}): object {
-  switch (action.kind) {
-    case 'record':
-      return { ...action, status: withFormerNames({ ...action.status, events: undefined }) };
-    case 'applyConfig':
-      return {
-        ...action,
-        epoch,
-        // Names only: the value of a setting may be a secret.
-        settings: Object.keys(action.settings),
-        restoresKeepalive: (keepalive in action.settings && !(keepalive in config)) || undefined,
-      };
-    case 'promote':
-      return {
-        ...action,
-        epoch,
-        rescue: action.evenWhileSyncing,
-        unheard: action.onlyIfPrimaryUnreachable,
-        held: action.expectedData,
-      };
-    case 'repoint': {
-      // Omit internal fields: every printed field has to stay in all later releases.
-      const { expectedChanges: _internal, ...printed } = action;
-      return {
-        ...printed,
-        epoch,
-        dropClients: action.wasPrimary,
-        heldTo: action.expectedOffset,
-        ahead: action.beforePromotion,
-        resume: action.unpauseFirst,
-      };
-    }
-    default:
-      return { ...action, epoch };
-  }
+function actionDocument(action: Action): object {
+  if (action.kind === 'record') return { ...action, status: { ...action.status, events: undefined } };
+  // Names only: the value of a setting may be a secret.
+  if (action.kind === 'applyConfig') return { ...action, settings: Object.keys(action.settings) };
+  return action;
 }

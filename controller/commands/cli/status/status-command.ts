@@ -1,4 +1,3 @@
-import { withFormerNames } from '../../../../crd/former-names.ts';
 import { withoutRemoved } from '../../../../reconcilers/facts/members.ts';
 import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -121,7 +120,7 @@ function groupDocument(
     controllerRunning,
     spec: { primary, paused, nodes: nodes.map(({ name }) => name), units: units.map(({ name }) => name) },
     // The timeline has its own command.
-    status: withFormerNames({ ...status, events: undefined }),
+    status: { ...status, events: undefined },
   };
 }
 

@@ -1,4 +1,3 @@
-import { withFormerNames } from '../../../../crd/former-names.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
@@ -151,7 +150,7 @@ function finalOutcome(
     const change = record && describeChange(record, recorded);
     const details = change === undefined ? [] : [...change.downtime, ...change.losses];
     const text = [`${to} is primary now (${seconds.toFixed(2)} s).`, ...details].join('\n');
-    return done(text, { from, to, seconds, change: withFormerNames(record) });
+    return done(text, { from, to, seconds, change: record });
   }
   const { kind, reason, message } = verdict;
   const text = failureLines(document, verdict, { from, to, recorded }).join('\n');

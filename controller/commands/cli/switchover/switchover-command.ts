@@ -35,9 +35,7 @@ async function keepPrimary(access: GroupAccess, node: string): Promise<CommandOu
   const edited = before !== node && (await access.editSpec({ primary: node }));
   const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
   const cancelled = edited ? before : undefined;
-  // `withdrawn` is the former name of `cancelled`. It stays for scripts that were written for release c05b4ec.
-  const details = { outcome: 'alreadyThere', to: node, cancelled, withdrawn: cancelled };
-  return done(`${node} is already primary.${note}`, details);
+  return done(`${node} is already primary.${note}`, { outcome: 'alreadyThere', to: node, cancelled });
 }
 
 /** After a failover, moves the primary back to the node that spec.primary names. */

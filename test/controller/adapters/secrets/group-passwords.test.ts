@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -8,7 +7,6 @@ import { FileSecrets } from '../../../../controller/adapters/secrets/file-secret
 import { readRedisSecrets } from '../../../../controller/adapters/secrets/redis-secrets.ts';
 import type { SecretSource } from '../../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../../crd/parse.ts';
-import { until } from '../../../support/redis/until.ts';
 
 function staged(context: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-passwords-'));
@@ -36,7 +34,7 @@ function staged(context: TestContext) {
       return [password, ...formerPasswords].map((one) => one?.reveal());
     };
   };
-  return { folder, file, start };
+  return { file, start };
 }
 
 test('a group keeps its passwords through files, variables and restarts', async (context) => {
@@ -77,23 +75,4 @@ test('a replaced node keeps the passwords, and other servers under the same name
   await start()(file('first', 'one'));
   assert.deepEqual(await start()(file('second', 'two'), 'one', [1, 3]), ['two', 'one']);
   assert.deepEqual(await start()(file('third', 'three'), 'one', [4, 5]), ['three']);
-});
-
-test('what 0.3.0 kept for a file goes to the groups that name it, and is then removed', async (context) => {
-  const { folder, file, start } = staged(context);
-  const source = file('first', 'new');
-  const kept = join(
-    folder,
-    `password-${createHash('sha256').update(join(folder, 'first')).digest('hex').slice(0, 16)}`,
-  );
-  writeFileSync(kept, '{"value":"one","former":"old","earlier":["older"]}');
-  const passwords = ['new', 'one', 'old', 'older'];
-  context.mock.timers.enable({ apis: ['setTimeout'] });
-  const offered = start();
-  assert.deepEqual([await offered(source), await offered(source, 'two', [3, 4])], [passwords, passwords]);
-  context.mock.timers.runAll();
-  context.mock.timers.reset();
-  await until('the file is removed', async () => !existsSync(kept));
-  assert.deepEqual(await start()(source), passwords);
-  assert.deepEqual(await start()(source, 'later', [5, 6]), ['new']);
 });

@@ -148,13 +148,13 @@ test('a command withdraws a request that the controller ignores, along with aban
   assert.deepEqual(Object.values(stage.annotations), ['', '']);
 });
 
-test('a refused task exits with 3, except a backup during a restore, which 0.2.0 refused with 1', () => {
+test('a refused task exits with 3', () => {
   const exitCode = (kind: 'backup' | 'dismiss', work: string): number | undefined => {
     const refusal = refusalOf({ kind }, { status: { [work]: { open: {} } }, now: 0, wall: agreedWall });
     return refusal && exitCodeOf(refusal.code);
   };
   assert.deepEqual(
     [exitCode('backup', 'drills'), exitCode('dismiss', 'restores'), exitCode('backup', 'restores')],
-    [3, 3, 1],
+    [3, 3, 3],
   );
 });
