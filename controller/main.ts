@@ -21,7 +21,7 @@ const [{ runProgram }, { processTerminal }] = await Promise.all([
   import('./commands/cli/program.ts'),
   import('./commands/cli/terminal.ts'),
 ]);
-const terminal = await processTerminal();
+const terminal = processTerminal();
 const code = await runProgram(process.argv.slice(2), terminal);
 await terminal.drain();
 // Exit explicitly: open connections and watchers of a command that ended early would keep the process alive.

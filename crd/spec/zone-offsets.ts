@@ -1,3 +1,5 @@
+// Intl, because Temporal rejects zones that a stored spec may name, such as PST and SystemV/AST4.
+
 /** Gives a time zone's offset from UTC at a time, both in ms. */
 export type Offsets = (time: number) => number;
 

@@ -151,7 +151,7 @@ function readDocument(text: string, document: Document.Parsed): YamlReading {
  */
 export function hiddenCause(text: string): YamlFault | undefined {
   const causes: readonly (readonly [RegExp, string])[] = [
-    [/\0/, 'binary data: save the file as UTF-8 or UTF-16 text'],
+    [/\0/, 'binary data: save the file as UTF-8, or as UTF-16 with a byte order mark'],
     [/^[^\r\n]*\r[^\n]+$/, 'lines end with CR alone: save the file with LF or CRLF line ends'],
     [/^```/m, 'a Markdown code fence: remove this line'],
     [/^[ -]*\w+:\u00a0/m, 'a non-breaking space after the colon: use an ordinary space'],

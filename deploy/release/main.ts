@@ -48,7 +48,7 @@ const options = new Command('npm run release --')
   .opts<{ only?: string[]; fast: boolean; out: string; image: string; baseImage: string }>();
 
 const out = resolve(options.out);
-const program = describeProgram(await processTerminal(), () => undefined);
+const program = describeProgram(processTerminal(), () => undefined);
 const scratch = mkdtempSync(join(tmpdir(), 'understudy-release-'));
 
 function filesOf(name: string, build: (typeof builders)[string]): string[] {

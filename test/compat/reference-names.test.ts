@@ -23,7 +23,7 @@ test('no name of the latest release disappears from the reference without a line
   assert.deepEqual(goneUnsaid(released, namesInReference(read), changes ?? ''), []);
 });
 
-const commands = (...sections) => namesOnPage('commands', sections.join('\n'));
+const commands = (...sections: string[]) => namesOnPage('commands', sections.join('\n'));
 const status = '### understudy status\n[Cluster flags](#cluster-flags) apply.\n| `-w, --watch` | Follow |';
 const cluster = '## Cluster flags\n| `--context <name>` | The context |';
 

@@ -30,7 +30,6 @@ const encodings: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8 with a BOM': (text) => Buffer.from(`\uFEFF${text}`),
   'UTF-16LE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
   'UTF-16BE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-  'UTF-16LE without a BOM': (text) => Buffer.from(text, 'utf16le'),
   'Latin-1': (text) => Buffer.from(text, 'latin1'),
 };
 
@@ -44,6 +43,12 @@ for (const [name, encode] of Object.entries(encodings))
   test(`a group saved as ${name} means the same`, () => {
     assert.deepEqual(parse(decodeText(encode(`# Zürich\n${goodGroup}`))), parse(goodGroup));
   });
+
+test('UTF-16 without a byte order mark gets a message that names the mark', () => {
+  const parsed = parseFailoverGroup(decodeText(Buffer.from(goodGroup, 'utf16le')), 'group.yaml');
+  assert.ok(!parsed.ok);
+  assert.match(parsed.problems.map(formatProblem).join(), /UTF-16 with a byte order mark/);
+});
 
 const lines = (count: number, line: (at: number) => string): string =>
   Array.from({ length: count }, (_, at) => `${line(at)}\n`).join('');

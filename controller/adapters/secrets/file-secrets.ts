@@ -2,6 +2,7 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
+import { decodeText } from '../../../crd/yaml/encoding.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { Secret } from '../../ports/secret.ts';
 import type { LoginBackoffs, SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
@@ -9,7 +10,6 @@ import { GroupPasswords } from './group-passwords.ts';
 import { connectionSecrets } from './redis-secrets.ts';
 import { resolveSecret, type SecretSurroundings, withoutNewline } from './resolve-secret.ts';
 import { readablePath } from './secret-path.ts';
-import { decodeSecret } from './secret-text.ts';
 import { WatchedSecret } from './watched-secret.ts';
 
 /**
@@ -121,5 +121,5 @@ export class FileSecrets implements SecretsPort {
 }
 
 function textIn(file: string): string | undefined {
-  return attempt(() => withoutNewline(decodeSecret(readFileSync(file))));
+  return attempt(() => withoutNewline(decodeText(readFileSync(file))));
 }

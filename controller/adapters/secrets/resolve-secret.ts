@@ -3,13 +3,14 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SecretSource } from '../../../crd/failover-group.ts';
 import { maskValue } from '../../../crd/mask.ts';
+import { decodeText } from '../../../crd/yaml/encoding.ts';
 import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
-import { decodeSecret, isBadUtf8, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
+import { isBadUtf8, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** Where secrets come from when there is no cluster. */
 export interface SecretSurroundings {
@@ -57,7 +58,7 @@ async function fromFile(
   const file = loadedFrom ?? secretOrigin(pathInSpec);
   let text: string;
   try {
-    text = decodeSecret(await readFile(readablePath(file, env)));
+    text = decodeText(await readFile(readablePath(file, env)));
   } catch (cause) {
     const code = codeOf(cause);
     const message = `${place.field}: ${maskValue(file)} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
@@ -102,7 +103,7 @@ export function validated(text: string, origin: string, { field, isPassword = fa
 /** The text of a file that an option of the command line names. Throws UnderstudyError. */
 export async function textIn(file: string, option: string): Promise<string> {
   try {
-    return withoutBom(decodeSecret(await readFile(readablePath(file))));
+    return withoutBom(decodeText(await readFile(readablePath(file))));
   } catch (cause) {
     const code = codeOf(cause);
     throw new UnderstudyError('BadUsage', `${option}: ${file} cannot be read (${code}).`, { cause });

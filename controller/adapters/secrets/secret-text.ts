@@ -33,12 +33,6 @@ export function whyNoSecret(text: string, isPassword: boolean): string | undefin
     : undefined;
 }
 
-/** The text of a file or Secret in UTF-8 or UTF-16. A UTF-8 byte order mark stays, for `SavedSecret`. */
-export function decodeSecret(bytes: Buffer): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return encoding === undefined ? bytes.toString('utf8') : new TextDecoder(encoding).decode(bytes);
-}
-
 export const withoutBom = (text: string): string => text.replace(/^\ufeff/, '');
 
 /** A secret without the byte order mark that an editor may have saved with it. */

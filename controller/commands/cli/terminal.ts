@@ -26,7 +26,7 @@ export interface Terminal {
 const defaultColumns = 80;
 const defaultRows = 24;
 
-export async function processTerminal(): Promise<Terminal> {
+export function processTerminal(): Terminal {
   const { stdout, stderr, stdin, env } = process;
   const masker = new Masker();
   let isClosed = false;
@@ -60,8 +60,8 @@ export async function processTerminal(): Promise<Terminal> {
     },
     isInteractive: stdout.isTTY === true && stdin.isTTY === true,
     showsProgress: stderr.isTTY === true,
-    paint: await paintFor(stdout.isTTY === true, env),
-    errPaint: await paintFor(stderr.isTTY === true, env),
+    paint: paintFor(stdout.isTTY === true, env),
+    errPaint: paintFor(stderr.isTTY === true, env),
   };
 }
 

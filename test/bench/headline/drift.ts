@@ -10,8 +10,7 @@ const time = String.raw`(\d[\d.,]* m?s\b(?: \([\d.,]+\))?)`;
 const cores = /one machine with (\d+) cores/;
 const source = 'test/bench/headline/figures.ts';
 
-export const patternOf = (text: string): RegExp =>
-  new RegExp(text.replace(/[|().*+?[\]]/g, '\\$&').replaceAll('#', time));
+export const patternOf = (text: string): RegExp => new RegExp(text.split('#').map(RegExp.escape).join(time));
 
 function inUnit(ms: number, unit: string): string {
   if (unit === 'ms') return Math.round(ms).toLocaleString('en');

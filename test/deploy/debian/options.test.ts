@@ -6,7 +6,7 @@ import { skippedLines } from '../../../controller/commands/cli/run/environment-o
 import { processTerminal } from '../../../controller/commands/cli/terminal.ts';
 import { source } from '../../../deploy/release/project.ts';
 
-const terminal = await processTerminal();
+const terminal = processTerminal();
 
 /** The options that `run` gets from that options file and command line. */
 async function optionsOf(file: string, ...args: string[]): Promise<Record<string, unknown>> {

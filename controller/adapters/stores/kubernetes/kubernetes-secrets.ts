@@ -2,13 +2,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import PQueue from 'p-queue';
 import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
+import { decodeText } from '../../../../crd/yaml/encoding.ts';
 import { type Masker, Secret } from '../../../ports/secret.ts';
 import type { LoginBackoffs, SecretPlace, SecretsPort, SecretValue } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { GroupPasswords } from '../../secrets/group-passwords.ts';
 import { connectionSecrets } from '../../secrets/redis-secrets.ts';
 import { validated, withoutNewline } from '../../secrets/resolve-secret.ts';
-import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
+import { SavedSecret } from '../../secrets/secret-text.ts';
 import { WatchedSecret } from '../../secrets/watched-secret.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { ApiFault } from './api-fault.ts';
@@ -207,9 +208,7 @@ export class KubernetesSecrets implements SecretsPort {
 function valueIn(object: KubeObject | undefined, key: string): string | undefined {
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
-  return typeof encoded === 'string'
-    ? withoutNewline(decodeSecret(Buffer.from(encoded, 'base64')))
-    : undefined;
+  return typeof encoded === 'string' ? withoutNewline(decodeText(Buffer.from(encoded, 'base64'))) : undefined;
 }
 
 const unavailable = (message: string): UnderstudyError => new UnderstudyError('SecretUnavailable', message);

@@ -59,7 +59,7 @@ function groupDocument(preview: GroupPreview): object {
     ...summaryOf(preview.disruptions),
     needsSetup: preview.setup !== undefined,
     probed: decision !== undefined,
-    actions: actionsOf(preview).map((action) => actionDocument(action, decision?.epoch ?? 0)),
+    actions: actionsOf(preview).map(actionDocument),
     blocked: otherObstacles(preview),
   };
 }

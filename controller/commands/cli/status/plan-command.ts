@@ -65,7 +65,7 @@ function planDocument(
   };
 }
 
-function actionDocument(action: Action): object {
+export function actionDocument(action: Action): object {
   if (action.kind === 'record') return { ...action, status: { ...action.status, events: undefined } };
   // Names only: the value of a setting may be a secret.
   if (action.kind === 'applyConfig') return { ...action, settings: Object.keys(action.settings) };

@@ -1,7 +1,7 @@
-import { createColors } from 'picocolors';
+import { colouredPaint, styled } from '../../../serve/render/paint.ts';
 
 /** Always uses colours, since frames may be recorded without a terminal. */
-export const paint = createColors(true);
+export const paint = { ...colouredPaint, cyan: styled('cyan'), magenta: styled('magenta') };
 
 /** Truncates or pads to exactly `width` columns. Assumes that every character is one column wide. */
 export function fit(text: string, width: number): string {

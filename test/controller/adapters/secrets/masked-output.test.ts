@@ -35,7 +35,7 @@ async function outputOf(print: () => unknown): Promise<string> {
 
 // Each terminal listens for errors on both streams.
 for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0);
-const terminal = await processTerminal();
+const terminal = processTerminal();
 
 /** Each command with each option whose value the command line itself checks. */
 const checkedOptions = (command: Command, path: readonly string[] = []): string[][] => [
@@ -68,7 +68,7 @@ for (const [kind, secret] of Object.entries(pastedValues))
       ...[...options.values()].map((args) => [...args, secret, '--unknown']),
     ];
     for (const args of lines) {
-      const fresh = await processTerminal();
+      const fresh = processTerminal();
       const output = await outputOf(() => runProgram(args, fresh));
       assert.notEqual(output, '');
       assert.doesNotMatch(output, marker, args.join(' '));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeSecret, whyNoSecret } from '../../../../controller/adapters/secrets/secret-text.ts';
+import { whyNoSecret } from '../../../../controller/adapters/secrets/secret-text.ts';
+import { decodeText } from '../../../../crd/yaml/encoding.ts';
 
 test('what a tool has not decrypted or filled in yet is no password, and the tool is named', () => {
   const texts: readonly (readonly [string, RegExp])[] = [
@@ -36,7 +37,7 @@ test('passwords that only look a little like that are passwords', () => {
 });
 
 test('a password or token in Latin-1 is refused, but a comment beside a key is not', () => {
-  const saved = (text: string) => decodeSecret(Buffer.from(text, 'latin1'));
+  const saved = (text: string) => decodeText(Buffer.from(text, 'latin1'));
   assert.match(whyNoSecret(saved('grüne Wiese'), true) ?? '', /must be saved as UTF-8/);
   assert.match(whyNoSecret(saved('smtp://bot:grün@localhost'), false) ?? '', /must be saved as UTF-8/);
   assert.equal(whyNoSecret(saved('node ssh-ed25519 AAAA Büro'), false), undefined);

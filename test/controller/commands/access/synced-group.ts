@@ -36,7 +36,7 @@ export interface SyncedGroup {
 /** Runs a command with --json, checks its exit code, and returns its document with `stderr` added. */
 export async function jsonOf(args: readonly string[], codes: readonly number[] = [0]): Promise<Document> {
   let [out, err] = ['', ''];
-  const paint = await paintFor(false, {});
+  const paint = paintFor(false, {});
   // In this process, because loading the Kubernetes client takes longer than most commands.
   const code = await runProgram([...args, '--json'], {
     out: (text) => {

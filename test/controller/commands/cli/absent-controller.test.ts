@@ -146,7 +146,7 @@ test('drain says so when no controller in the cluster has taken its request', as
   await stage.endController();
   const { code, text } = await usingGroup({ file: stage.file }, async (access) => {
     const remote = { ...access, isRemote: true, controllerAdvice: clusterAdvice() };
-    return drainCommand(await processTerminal(), remote, { node: 'a', wait: true, timeout: 0.1 });
+    return drainCommand(processTerminal(), remote, { node: 'a', wait: true, timeout: 0.1 });
   });
   assert.equal(code, 4);
   assert.match(text, /^Do not shut a down yet\. No controller in this cluster manages this group/);

@@ -17,7 +17,7 @@ import {
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const example = join(import.meta.dirname, '../../../../crd/examples/local.yaml');
-const terminal = await processTerminal();
+const terminal = processTerminal();
 
 async function run(line: string): Promise<{ code: number; out: string; err: string }> {
   const out: string[] = [];

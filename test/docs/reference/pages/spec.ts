@@ -15,7 +15,7 @@ export async function specPage(root: string): Promise<string> {
   return page(
     'FailoverGroup',
     'A group is one YAML document with `apiVersion: understudy.dev/v1alpha1`, `kind: FailoverGroup`, a `metadata.name` and a `spec`. Files and Kubernetes use the same schema. `understudy validate FILE` checks one; there are [examples](../../crd/examples).',
-    'A file may be UTF-8 or UTF-16, and may use anchors, merge keys, quoted numbers, or a `kind: List` with one item.',
+    'A file may be UTF-8, or UTF-16 with a byte order mark. It may use anchors, merge keys, quoted numbers, or a `kind: List` with one item.',
     'A required field is required only if its parent is present. See also [annotations](#annotations), [status](#status), and the [limits](limits.md) on each value.',
     '## spec',
     specTable(top.filter((field) => !hasSection(field))),

@@ -111,9 +111,10 @@ function matchesGlob(pattern: string, name: string): boolean {
   const glob = pattern.replace(/^\[([^\]]*)\]:22$/, '$1');
   if (!/[*?]/.test(glob)) return glob === name;
   const source = glob
-    .replace(/[.+^${}()|[\]\\]/g, '\\$&')
     // Consecutive wildcards are merged, since they would take exponential time.
-    .replace(/[*?]*\*[*?]*/g, (run) => `${run.replaceAll('*', '')}.*`)
+    .replace(/[^*?]+|[*?]*\*[*?]*/g, (run) =>
+      run.includes('*') ? `${run.replaceAll('*', '')}.*` : RegExp.escape(run),
+    )
     .replaceAll('?', '.');
   return new RegExp(`^${source}$`).test(name);
 }
