@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { scratchCheckout } from './scratch-checkout.ts';
 
@@ -40,7 +42,7 @@ test('a change runs the stages that list or import the file, and a change to the
     ['test/model/worker.ts', ['model', 'mutants']],
     ['package.json', ['lab', 'model', 'mutants']],
   ] as const) {
-    append(file, '\n');
+    append(file, file.endsWith('.ts') ? 'changed();\n' : '\n');
     assert.deepEqual(ran(), expected, file);
   }
 });
@@ -69,10 +71,22 @@ test('prose runs nothing, and a block that tests run only the stages that list i
   assert.deepEqual(ran(), ['lab']);
 });
 
+test('wording, comments and layout run no stage, although a release repeats them all', (t) => {
+  const { root, commit, ran } = committedCheckout(t);
+  const write = (text: string) => writeFileSync(join(root, 'reconcilers/plan/plan.ts'), text);
+  write("plan('noeviction', 'It has stopped.');\n");
+  commit();
+  ran('--all');
+  write("// Why.\n\nplan(\n  'noeviction',\n  'It is not running any more.',\n);\n");
+  assert.deepEqual([ran(), ran('--all')], [[], ['lab', 'model']]);
+  write("plan('allkeys-lru', 'It has stopped.');\n");
+  assert.deepEqual(ran(), ['lab', 'model']);
+});
+
 test('commits count from --since, from the upstream branch, or else from origin', (t) => {
   const { append, git, commit, run, ran } = committedCheckout(t);
   git('branch', 'landed');
-  append('reconcilers/fencing/lease.ts', '\n');
+  append('reconcilers/fencing/lease.ts', 'changed();\n');
   commit();
   assert.match(
     run('--list', '--since', 'landed').stdout,

@@ -50,7 +50,7 @@ test('CI, the gate, the soak and a release together run every checker and suite,
   );
 });
 
-test('a release waits for the whole gate, and for the check of its seal', () => {
+test('a release waits for the whole gate, and for the check of its artifacts', () => {
   const { jobs } = parse(read('.github/workflows/release.yml'));
   const commands = jobs.release.needs.map((name: string) => jobs[name].with?.command);
   for (const command of ['.ci/proof --all', 'npm run check:release'])

@@ -2,11 +2,13 @@
  * Run by .ci/proof in the root of a checkout, as: main.ts WORKING_TREE [COMMIT]. Prints a line for each stage: its name,
  * a key for its inputs, a key for the product, when --all runs it, and which inputs differ from the commit.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { commandOf, fingerprintsOf, isProduct, table } from './fingerprints.ts';
+import { commandOf, fingerprintsOf, productOf, table } from './fingerprints.ts';
 import { onlyIfChanged, StageInputs } from './stage-inputs.ts';
 import { parseStages } from './stage-table.ts';
+
+const keyOf = (value: object): string => hash('sha256', JSON.stringify(value)).slice(0, 16);
 
 function printStages(tree: string, commit: string): void {
   const now = fingerprintsOf(tree);
@@ -14,12 +16,7 @@ function printStages(tree: string, commit: string): void {
   const changed = [...new Set([...now.keys(), ...before.keys()])].filter(
     (path) => now.get(path) !== before.get(path),
   );
-  const keyOf = (counts: (path: string) => boolean): string =>
-    createHash('sha256')
-      .update(JSON.stringify([...now].filter(([path]) => counts(path))))
-      .digest('hex')
-      .slice(0, 16);
-  const product = keyOf(isProduct);
+  const product = keyOf(productOf(tree));
   const inputs = new StageInputs(process.cwd(), now.keys());
   for (const stage of parseStages(readFileSync(table, 'utf8'))) {
     const dependsOn = inputs.of(stage);
@@ -27,7 +24,7 @@ function printStages(tree: string, commit: string): void {
     const [first = '', ...others] = changed.filter(isInput);
     const reason = others.length === 0 ? first : `${first} and ${others.length} more`;
     const rule = stage.inputs.includes(onlyIfChanged) ? onlyIfChanged : 'always';
-    console.log(stage.name, keyOf(isInput), product, rule, reason);
+    console.log(stage.name, keyOf([...now].filter(([path]) => isInput(path))), product, rule, reason);
   }
 }
 
