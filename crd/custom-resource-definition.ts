@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { apiGroup, failoverGroupSchema, kind } from './failover-group.ts';
-import { formerNames } from './former-names.ts';
+import { formerFields, formerNames } from './migrate-status.ts';
 import { isRecord } from './partial-check.ts';
 import { specSchema } from './spec.ts';
 import { statusSchema } from './status.ts';
@@ -175,7 +175,7 @@ export function customResourceDefinition(): unknown {
           status: {
             // Helm and Flux take an object without status for healthy.
             default: { observedGeneration: 0 },
-            ...(schemaOf(statusSchema.describe(descriptionOf(shape.status)), 'status') as object),
+            ...(schemaOf(statusSchema.extend(formerFields).describe(descriptionOf(shape.status)), 'status') as object),
           },
         },
       },

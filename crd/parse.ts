@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { annotationFaults } from './annotations.ts';
 import { explainIssue, maskInput, maskPath, maxMaskedLength } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
-import { withoutFormerNames } from './former-names.ts';
+import { migrateStatus } from './migrate-status.ts';
 import { mapStrings, maskText } from './mask.ts';
 import { type Fault, isRecord, listAt, valueAt } from './partial-check.ts';
 import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
@@ -55,10 +55,10 @@ function withAddressUnit(group: FailoverGroup): FailoverGroup {
   return { ...group, spec: { ...group.spec, units: [{ name: addressUnit(address) }, ...units] } };
 }
 
-/** Replaces the old field names in status, which `kubectl get -o yaml` prints too. */
+/** Migrates the status, which `kubectl get -o yaml` prints too. */
 function withCurrentStatus(document: unknown): unknown {
   const status = valueAt(document, 'status');
-  return status === undefined ? document : { ...(document as object), status: withoutFormerNames(status) };
+  return status === undefined ? document : { ...(document as object), status: migrateStatus(status) };
 }
 
 function faultyAnnotations(document: unknown): readonly Fault[] {

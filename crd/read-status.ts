@@ -1,6 +1,5 @@
 import type { z } from 'zod';
-import { withoutFormerNames } from './former-names.ts';
-import { mapStrings, redacted } from './mask.ts';
+import { migrateStatus } from './migrate-status.ts';
 import { type Status, statusSchema } from './status.ts';
 
 export interface ReadStatus {
@@ -11,16 +10,12 @@ export interface ReadStatus {
 
 type Issue = z.core.$ZodIssue;
 
-/** Stored findings, events and queued notifications may quote a failed check's output, and with it a secret. */
-const withoutCheckOutput = (text: string): string =>
-  text.replace(/(Its last words: )(.*(?= To run it again, run: )|.*)/g, `$1${redacted}`);
-
 /**
- * Reads a status that this version, an older or a later one wrote. Unknown fields are kept and written back.
+ * Reads a stored status. Unknown fields are kept and written back.
  * undefined: the value is not a status at all.
  */
 export function readStatus(written: unknown): ReadStatus | undefined {
-  const remaining = mapStrings(withoutFormerNames(written ?? {}), withoutCheckOutput);
+  const remaining = migrateStatus(written ?? {});
   const leftOut: string[] = [];
   // Until the rest is valid, remove the top-level field, or the entry of a top-level list, that has an invalid value.
   for (;;) {

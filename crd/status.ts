@@ -104,7 +104,7 @@ const transitionRecordSchema = z.strictObject({
     .describe('Bytes of the replication stream that the new primary is known to lack'),
   lostBytesExact: flag('false: more may be lost, within unreplicatedSeconds'),
   lostBytesKnown: flag(
-    'Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate',
+    'In a failover without it, an inexact lostBytes is an upper estimate',
   ),
   lostKeys: z
     .int()
@@ -322,21 +322,6 @@ export const statusSchema = z.strictObject({
   })
     .optional()
     .describe('The settings of spec.redis.config on each node, kept to notice an edit or a removal'),
-  raisedBuffer: z
-    .strictObject({
-      node: nodeName,
-      previous: z.string().describe('The limit to restore'),
-      raised: z.string().describe('The limit until then'),
-    })
-    .optional()
-    .describe('The client-output-buffer-limit for replicas, while it is raised for a full resync'),
-  raisedBacklogs: listOf('One node', {
-    node: nodeName,
-    previous: z.int().min(0).describe('The size to restore, in bytes'),
-    raised: z.int().min(0).describe('The size until then'),
-  })
-    .optional()
-    .describe('The repl-backlog-size of nodes, while it is raised for a switchover or a restore'),
   stoppedRedis: z
     .array(nodeName)
     .optional()

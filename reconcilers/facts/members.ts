@@ -30,7 +30,7 @@ export function withMembers({ spec, status }: SpecAndStatus, previous?: Failover
   const removed: Member[] = [];
   let current = status;
   for (const { name, node: text } of status.internal?.members ?? []) {
-    // Check `status.nodes` too, because an earlier release keeps `members` without updating it.
+    // An entry that `status.nodes` lacks is out of date.
     if (hasName(spec.nodes, name) || !hasName(status.nodes, name)) continue;
     const fence = spec.ssh && previous?.nodes.find((one) => one.name === name)?.fence;
     const node = attempt(

@@ -94,7 +94,6 @@ export function carriedOver(
   fact: string,
 ): Finding | undefined {
   const earlier = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
-  // Earlier releases recorded a fault only in `status.findings`.
   return (
     (earlier ?? faultOn(status, subject, reason)) &&
     worded({ reason, subject, ...wordingOf(earlier ?? { fact }) })

@@ -8,7 +8,7 @@ import type { Episode } from '../facts/memory.ts';
 import { dualChannel, hasDualChannelBug } from '../facts/replication/server-bugs.ts';
 import { stampSecond, type Wall } from '../facts/time/wall-clock.ts';
 import { paragraph, worded } from '../facts/wording.ts';
-import { bufferLimit } from '../plan/settings/earlier-settings.ts';
+import { bufferLimit, temporaryOn } from '../plan/settings/earlier-settings.ts';
 import { Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 
@@ -48,7 +48,7 @@ function failingResync(
   }
   const why = paragraph(
     `Most often, the writes during it exceed ${bufferLimit} on ${source.name}.`,
-    status.raisedBuffer && 'The controller has raised it as far as is safe, until the resync is over.',
+    temporaryOn(status, source.name, bufferLimit) && 'The controller has raised it as far as is safe, until the resync is over.',
     `If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory.`,
     `Otherwise read the log of ${name}: check its disk, its version and repl-timeout.`,
   );

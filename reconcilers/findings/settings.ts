@@ -16,14 +16,9 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
   if (unwritable !== undefined)
     return worded({ reason: Reason.ConfigFileNotWritten, ...notWrittenAdvice(node, unwritable) });
   // A new controller has not tried to save the file yet, so it repeats the previous controller's finding.
-  // Only the first unsaved node inherits it, because the fallback below, FailoverReady, has the message of
-  // just one node.
-  if (saved === true || status.configNotSaved?.[0] !== node.name) return undefined;
+  if (saved === true || status.configNotSaved?.includes(node.name) !== true) return undefined;
   const reason = Reason.ConfigFileNotWritten;
-  const recorded = carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);
-  // Releases without findings have only the condition.
-  const ready = conditionOf(status, 'FailoverReady');
-  return recorded ?? (ready?.reason === reason ? { reason, message: ready.message } : undefined);
+  return carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);
 }
 
 const retryNote = 'The controller tries again by itself, at least every 5 minutes.';

@@ -34,7 +34,7 @@ const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: Loa
 /** Counts the keys without a TTL after a restart (`left`), and how many there would be without a loss (`expected`). */
 export function nonTtlKeys(before: Counts, after: LoadedCounts): { expected: number; left: number } {
   const maxKeys = keysWithoutTtl(before);
-  // A probe recorded by an earlier release has no `persistentKeys`, so compare all keys.
+  // Without `persistentKeys` on record, compare all keys.
   const left = before.persistentKeys === undefined ? (after.keys ?? maxKeys) : keysWithoutTtl(after);
   if (before.keys === undefined || after.keys === undefined) return { expected: left, left };
   // The new process's expiry counters are no limit here: the old one may have deleted keys after its last probe.

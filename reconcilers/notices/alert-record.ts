@@ -110,7 +110,7 @@ function activeRecord(
 const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
-/** Whether the alert's last notification included this finding. Earlier releases recorded only the reason. */
+/** Whether the alert's last notification included this finding. An entry may be just its reason. */
 const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boolean =>
   [findingId(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
 

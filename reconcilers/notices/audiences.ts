@@ -8,7 +8,7 @@ export interface Alerts {
   readonly drafts: readonly Draft[];
 }
 
-/** Narrows the context to one audience's sinks and alert records. A record of an earlier release may serve both. */
+/** Narrows the context to one audience's sinks and alert records. One record may serve both. */
 function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isInAudience = (name: string): boolean =>

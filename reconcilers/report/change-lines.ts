@@ -229,7 +229,7 @@ export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status
 type Downtime = Pick<TransitionRecord, 'outage' | 'unitsSeconds'>;
 
 /**
- * Describes how long programs and writes were down. Records of older releases have `unitsSeconds` instead of an outage.
+ * Describes how long programs and writes were down. A record without an outage may have `unitsSeconds`.
  */
 function downtimeTexts(record: Downtime, writes: number | undefined, status: Status | undefined): string[] {
   const { outage } = record;

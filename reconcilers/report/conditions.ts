@@ -42,12 +42,6 @@ const mergeFindings = (findings: readonly [Found, ...Found[]]): Found => ({
   ...joined(findings, '\n'),
 });
 
-/**
- * Whether the newer condition types are safe to write. An old CRD rejects a whole status that has an unknown type. Such
- * a CRD also drops `primaryLastSeen`, so a stored status that has this field proves that the CRD is new enough.
- */
-const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
-
 /** The rule for each condition, in the order of `status.conditions`. Ready comes before them, and Paused after. */
 const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
   PrimaryAvailable: {
@@ -81,7 +75,7 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     },
   },
   ProgramsAlive: {
-    applies: (group) => acceptsNewTypes(group) && group.spec.units.some(({ heartbeat }) => heartbeat),
+    applies: (group) => group.spec.units.some(({ heartbeat }) => heartbeat),
     otherwise: () => yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.'),
   },
   FailoverReady: {
@@ -95,7 +89,6 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     otherwise: () => yes(Reason.WouldSucceed, 'A failover would succeed now.'),
   },
   SettingsAlike: {
-    applies: acceptsNewTypes,
     summary: mergeFindings,
     otherwise: ({ group, primary }) => {
       const why = whyNotCompared(group, primary);
@@ -106,7 +99,6 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
   },
   ResyncGuarded: {
     applies: (group) =>
-      acceptsNewTypes(group) &&
       group.nodes.some(({ data }) => data?.guard !== undefined) &&
       (!group.spec.paused || group.status.currentPrimary !== undefined),
     summary: mergeFindings,
@@ -121,14 +113,14 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     },
   },
   DrillsPass: {
-    applies: (group) => acceptsNewTypes(group) && group.spec.drill !== undefined,
+    applies: (group) => group.spec.drill !== undefined,
     otherwise: ({ group: { status } }) =>
       status.drills?.lastPassTime === undefined
         ? yes(Reason.NoDrillYet, 'The schedule is in force, and no drill was due yet.')
         : yes(Reason.DrillPassed, `The last good drill was on ${formatTime(status.drills.lastPassTime)}.`),
   },
   BackupsGood: {
-    applies: (group) => acceptsNewTypes(group) && group.spec.backup?.schedule !== undefined,
+    applies: (group) => group.spec.backup?.schedule !== undefined,
     otherwise: ({ group: { status } }) =>
       status.backups?.lastGoodTime === undefined
         ? yes(Reason.NoBackupYet, 'The schedule is in force, and no backup was due yet.')
@@ -138,7 +130,7 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
           ),
   },
   NotificationsDelivered: {
-    applies: (group) => acceptsNewTypes(group) && (group.spec.notify ?? []).length > 0,
+    applies: (group) => (group.spec.notify ?? []).length > 0,
     summary: mergeFindings,
     otherwise: () => yes(Reason.Delivered, 'Every sink takes its messages.'),
   },

@@ -89,7 +89,6 @@ const maxIntervalMs = 3_600_000;
  */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
-  // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
   if (known === undefined || seen === undefined) return false;
   const ageMs = instantOf(wall, seen.time) - instantOf(wall, known.time);
   if (areSizesOutdated(known, seen, ageMs)) return true;

@@ -1,5 +1,5 @@
 import { forCount } from '../../crd/plural.ts';
-import { conditionOf, isTrue } from '../facts/condition-of.ts';
+import { isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { firstFew } from '../facts/outside-text.ts';
@@ -42,12 +42,8 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   return [...differences, ...fileDifferences(group, from)].map(asFinding);
 }
 
-/** Returns the differences stored in status. An older release stored only the SettingsAlike condition. */
-function recordedDifferences({ status }: GroupFacts): Difference[] {
-  const listed = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer);
-  const before = conditionOf(status, 'SettingsAlike');
-  return listed.length === 0 && before?.status === 'False' ? [{ message: before.message }] : listed;
-}
+const recordedDifferences = ({ status }: GroupFacts): Difference[] =>
+  (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer);
 
 /** Returns why the SettingsAlike condition is Unknown, or undefined if there is a comparison or an earlier result. */
 export function whyNotCompared(

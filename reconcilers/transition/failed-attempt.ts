@@ -50,7 +50,7 @@ export function withFailedAttempt(
       ...rest,
       // Mark `spec.primary` as handled, or it would look like a new request. A drain is not requested there.
       ...(transition.cause === Reason.NodeDrained ? {} : { lastRequestedPrimary: transition.to }),
-      // Equal times mean "no automatic retry". An older controller would not know a new field for that.
+      // Equal times mean "no automatic retry".
       failedAttempt: { ...attempt, retryTime: attempt.time },
     };
   const retryTime = stamp(wall, now + backoffMs(earlierCount + 1, firstRetryMs, maxRetryMs));

@@ -240,7 +240,7 @@ function toAlertmanager(alerts: readonly Message[], base: URL): HttpRequest {
   return jsonPost(
     url,
     alerts.map(({ id, alert, group, kind, state, subject, severity, title, text, time }) => ({
-      // Alertmanager notifies once per set of labels. An alert that an earlier release fired has no id.
+      // Alertmanager notifies once per set of labels. An alert without a recorded time has no id.
       labels: {
         alertname: `Understudy${kind}`,
         group,

@@ -100,7 +100,7 @@ function entryFor(group: GroupFacts, node: NodeFacts, source: NodeFacts): Replic
     othersThan(group.nodes, source).some((other) => test(group, source, other));
   // The spec's address comes first, unless there is evidence against it.
   const isDoubted = hasFailed || !isSameAddress(known[0] ?? inSpec, inSpec) || asReplica(hasSpecFailed);
-  // A guess is dropped once the spec's address works in the other direction. 0.7.0 put one before a tunnel.
+  // A guess is dropped once the spec's address works in the other direction. It may stand before a tunnel.
   const isNeedless = asReplica(hasSpecWorked) && (!isDoubted || isForwarded(source));
   if (isNeedless && !hasFailed && node.follows !== source.name) return undefined;
   const [first, ...others] = alternatives(group, node, source).filter((one) => !isSameAddress(one, inSpec));

@@ -247,7 +247,7 @@ function mayHaveLost(record: TransitionRecord): boolean {
   const { kind, lostBytes, lostKeys, lostBytesExact, lostBytesKnown, unreplicatedSeconds } = record;
   if (lostBytes === undefined) return kind === 'Failover' || lostKeys !== undefined;
   if (lostBytes > 0 || lostKeys !== undefined) return true;
-  // An inexact 0 may hide a loss, except from an earlier release (no `lostBytesKnown`), which recorded a maximum.
+  // An inexact 0 may hide a loss, unless it is an upper estimate (no `lostBytesKnown`).
   return lostBytesKnown === true && lostBytesExact !== true && unreplicatedSeconds !== 0;
 }
 

@@ -39,7 +39,7 @@ export function editOnRecord(
   // Status keeps the spec's value as `wanted`, so a different value in the spec now shows an edit.
   const last = nodeEntry ?? entries[0];
   // A setting that returns to the spec (`leftOver`) counts as edited. Without any entry, only a new generation does, so
-  // a new group or a lost status shows no edit. Nor does an entry of an earlier release, which lacks `wanted`.
+  // a new group or a lost status shows no edit. Nor does an entry without `wanted`.
   const isEdited =
     last === undefined
       ? mayBeNewGeneration(group)

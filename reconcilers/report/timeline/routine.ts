@@ -58,7 +58,7 @@ export function mainEvents(timeline: readonly RecordedEvent[]): RecordedEvent[] 
     const isRecovering = Math.abs(Date.parse(time) - faultAt) < recoveryMs;
     const isPassing = (one: RecordedEvent): boolean => isRecovering && stages.includes(one.reason);
     if (reason === Reason.FindingEnded) {
-      // Earlier releases did not record which findings ended.
+      // Without `ended`, all findings of the subject have ended.
       const over = open.filter((one) => one.subject === subject && (ended?.includes(one.reason) ?? true));
       open = open.filter((one) => !over.includes(one));
       // Converged reports the end of a fault, unless the group became ready in spite of it.

@@ -111,7 +111,7 @@ export function completeAfter({ events = [], history = [] }: Status, withRoutine
   if (first === undefined) return undefined;
   // Each occurrence takes one ID, listed or counted. So if the counts add up to the last ID, nothing was trimmed.
   if (events.reduce((sum, { count = 1 }) => sum + count, 0) === events.at(-1)?.id) {
-    // Earlier releases kept no events, so a change of primary from before the first event shows that some are missing.
+    // A change of primary from before the first event still shows that some are missing.
     const beganLate = history.some(
       ({ completionTime }) => Date.parse(completionTime) < Date.parse(first.time),
     );

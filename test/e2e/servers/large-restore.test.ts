@@ -71,9 +71,9 @@ for (const [when, hasRoom, isJoined] of [
     await run('restore', '--undo', '--yes');
     const { acked } = await traffic.report();
     for (const node of [a, b]) await assertNoWriteLost(keysOf(acked), node.address);
-    await stage.until('the usual settings', async ({ raisedBacklogs }) => {
+    await stage.until('the usual settings', async ({ internal }) => {
       const delay = String(await a.call('CONFIG', 'GET', 'repl-diskless-sync-delay'));
-      return raisedBacklogs === undefined && delay.endsWith(',5');
+      return internal?.temporarySettings === undefined && delay.endsWith(',5');
     });
     assert.equal(await a.info('repl_backlog_size'), '1048576');
     assert.doesNotMatch(JSON.stringify(await stage.status()), /ManualChangeUndone/);

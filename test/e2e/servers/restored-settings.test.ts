@@ -119,6 +119,9 @@ test('a pause restores a backlog that the controller of 0.3.0 has raised', async
   stage.writeFile('group.status.json', JSON.stringify(record));
   stage.writeGroup({ ...spec, paused: true });
   stage.startController();
-  await stage.untilStatus('the end of the record', ({ raisedBacklogs }) => raisedBacklogs === undefined);
+  await stage.untilStatus(
+    'the end of the record',
+    (status) => !('raisedBacklogs' in status) && status.internal?.temporarySettings === undefined,
+  );
   assert.equal((await stateOf(stage.a)).settings['repl-backlog-size'], size);
 });

@@ -30,7 +30,7 @@ test('a resync that fails over the dual channel names that setting, and complete
   );
   assert.match(message, new RegExp(dualChannel));
   assert.match(a.log, /Can't store key/);
-  assert.equal((await group.status()).raisedBuffer, undefined);
+  assert.equal((await group.status()).internal?.temporarySettings, undefined);
   group.writeGroup({ redis: { config: { [dualChannel]: 'no' } } });
   await b.untilLinked();
   assert.equal(await b.call('HGET', 'quote', 'bid'), '7');

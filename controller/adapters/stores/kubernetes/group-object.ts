@@ -114,12 +114,9 @@ function failedRequest(status: Status): Condition | undefined {
   return hasMoved(requested.reason) || requested.reason.endsWith('InProgress') ? undefined : requested;
 }
 
-/** Converts status for the API server's `object`, and adds what the reconciler never sees. */
-export function toStored(status: Status, lastValidSpec: string | undefined, object: KubeObject): object {
-  // An old CRD rejects a status with a new condition type. It has neither of these two fields, nor this default.
-  const { lastCheckTime, observedGeneration }: Status = object.status ?? {};
-  const acceptsStalled = (status.primaryLastSeen ?? lastCheckTime) !== undefined || observedGeneration === 0;
-  const failed = acceptsStalled ? whyStalled(status) : undefined;
+/** Converts status for the API server, and adds what the reconciler never sees. */
+export function toStored(status: Status, lastValidSpec: string | undefined): object {
+  const failed = whyStalled(status);
   return {
     ...status,
     ...(failed && {

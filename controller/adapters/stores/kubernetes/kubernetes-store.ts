@@ -216,7 +216,7 @@ export class KubernetesStore implements StorePort {
     if (object === undefined || version === '') return noSuchGroup(key);
     const { apiVersion, kind, spec } = object;
     const validSpec = this.#groups.get(key)?.spec;
-    const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec, object) };
+    const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
     this.#writtenAt.set(key, performance.now());
     // These writes go first, because clients wait until a change of primary has finished or a write fence is lifted.
     const isUrgent = status.transition !== undefined || awaitsLift(status);

@@ -19,12 +19,7 @@ export class PrunedStatuses {
   note(key: string, written: Status, kept: Status): void {
     const field = missingIn(written, kept, 'status');
     if (field === undefined) this.#pruned.delete(key);
-    else {
-      const { primaryLastSeen, ...others } = written;
-      // Never restore a pruned primaryLastSeen: the planner would assume a newer CRD, and write conditions that fail.
-      const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
-      this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
-    }
+    else this.#pruned.set(key, { written, kept: JSON.stringify(kept), field, at: performance.now() });
   }
 
   /**

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readStatus } from '../../../../crd/read-status.ts';
 import { releaseNode, releaseNodes } from '../../../../controller/loop/pass/release-nodes.ts';
 import { endProcess } from '../../../support/node/server.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
@@ -83,50 +84,50 @@ test('a node that is taken out gets its settings back, and the others keep ours'
   assert.equal(group.world.get('c').guard?.isOn, false);
 });
 
+const opened = (stored: object) => readStatus(stored)?.status ?? assert.fail();
+const raisedBacklog = { name: backlog, earlier: '1048576', value: '67108864' };
+const raisedBacklogs = ({ status }: SimGroup) => (status.internal?.temporarySettings ?? []).filter(({ name }) => name === backlog);
+
 for (const paused of [false, true])
   test(`what 0.3.0 has raised is restored in a ${paused ? 'paused' : 'running'} group, unless somebody has changed it`, async () => {
     const group = await adopted({ [backlog]: '67108864' });
     const buffer = 'client-output-buffer-limit';
     group.world.get('a').config[buffer] = 'normal 0 0 0 slave 900 0 0 pubsub 1 1 1';
     group.world.get('b').config[backlog] = '5000000';
-    group.status = {
+    group.status = opened({
       ...group.status,
       raisedBuffer: { node: 'a', previous: '200 100 60', raised: '900 0 0' },
       raisedBacklogs: ['a', 'b'].map((node) => ({ node, previous: 1048576, raised: 67108864 })),
-    };
+    });
     group.edit({ paused });
     await group.pass();
     assert.deepEqual(shown(group, backlog), ['1048576', '5000000']);
     assert.equal(group.world.get('a').config[buffer], 'replica 200 100 60');
-    assert.deepEqual(group.status.raisedBacklogs, [{ node: 'a', previous: 1048576, raised: 67108864 }]);
+    assert.deepEqual(raisedBacklogs(group), [{ node: 'a', ...raisedBacklog }]);
     group.world.get('a').config[buffer] = 'normal 0 0 0 slave 200 100 60 pubsub 1 1 1';
     await runPasses(group, 2);
-    const { raisedBuffer, raisedBacklogs, internal } = group.status;
-    assert.deepEqual(
-      [raisedBuffer, raisedBacklogs, internal?.temporarySettings],
-      [undefined, undefined, undefined],
-    );
+    assert.equal(group.status.internal?.temporarySettings, undefined);
   });
 
 test('a switchover records the backlog before it raises it, and restores it afterwards', async () => {
   const group = await adopted({ [backlog]: '1048576' });
   group.edit({ primary: 'b' });
   await group.pass();
-  assert.deepEqual(group.status.raisedBacklogs, [{ node: 'b', previous: 1048576, raised: 67108864 }]);
+  assert.deepEqual(raisedBacklogs(group), [{ node: 'b', ...raisedBacklog }]);
   assert.equal(shown(group, backlog)[1], '67108864');
   assert.ok(await group.settle());
-  assert.deepEqual([shown(group, backlog), group.status.raisedBacklogs], [['1048576', '1048576'], undefined]);
+  assert.deepEqual([shown(group, backlog), raisedBacklogs(group)], [['1048576', '1048576'], []]);
 });
 
 test('what 0.3.0 has raised is restored although it has kept an older record of ours', async () => {
   const group = await adopted({ [backlog]: '1048576' });
   group.world.get('a').config[backlog] = '67108864';
   const temporarySettings = [{ node: 'b', name: backlog, earlier: '1048576', value: '67108864' }];
-  group.status = {
+  group.status = opened({
     ...group.status,
     raisedBacklogs: [{ node: 'a', previous: 1048576, raised: 67108864 }],
     internal: { ...group.status.internal, temporarySettings },
-  };
+  });
   await runPasses(group, 3);
-  assert.deepEqual([shown(group, backlog), group.status.raisedBacklogs], [['1048576', '1048576'], undefined]);
+  assert.deepEqual([shown(group, backlog), raisedBacklogs(group)], [['1048576', '1048576'], []]);
 });

@@ -103,7 +103,7 @@ async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): 
       now: Date.now(),
       wall: agreedWall,
     });
-    const body = { ...object, status: toStored(updated, lastValidSpec, object) };
+    const body = { ...object, status: toStored(updated, lastValidSpec) };
     await access.call({ method: 'PUT', path: `${groupPath(key)}/status`, body });
   });
 }

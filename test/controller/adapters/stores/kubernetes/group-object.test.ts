@@ -15,8 +15,8 @@ const created = { metadata: { name: 'pair' }, status: { observedGeneration: 0 } 
 const failing = (before: Status, reason: Reason, now = 0): Status =>
   unconnectedStatus(before, { reason, message: 'It cannot work.' }, { generation: 2, now, wall: agreedWall });
 
-const stalledIn = (status: Status, object = created) =>
-  (toStored(status, undefined, object) as Status).conditions?.find(({ type }) => String(type) === 'Stalled');
+const stalledIn = (status: Status) =>
+  (toStored(status, undefined) as Status).conditions?.find(({ type }) => String(type) === 'Stalled');
 
 test('an invalid spec is Stalled at once for its generation, also in a first installation', () => {
   assert.partialDeepStrictEqual(stalledIn(failing({}, Reason.SpecInvalid)), {
@@ -24,11 +24,6 @@ test('an invalid spec is Stalled at once for its generation, also in a first ins
     reason: Reason.SpecInvalid,
     observedGeneration: 2,
   });
-});
-
-test('a CRD that would reject the condition does not get it', () => {
-  const underOldCrd = { ...created, status: { observedGeneration: 1 } };
-  assert.equal(stalledIn(failing({}, Reason.SpecInvalid), underOldCrd), undefined);
 });
 
 test('a missing Secret stalls a running group after its deadline, and a first installation never', () => {
