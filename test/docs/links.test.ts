@@ -66,7 +66,6 @@ const guideOf: Readonly<Record<string, string>> = {
   'docs/reference/fences.md': 'docs/power-fencing.md',
   'docs/reference/hosts.md': 'docs/requirements.md',
   'docs/reference/notifications.md': 'docs/monitoring.md',
-  'docs/reference/older-releases.md': 'docs/upgrading.md',
   'docs/reference/programs.md': 'docs/programs.md',
   'docs/reference/redis-users.md': 'docs/redis-acl.md',
   'docs/reference/removing-nodes.md': 'docs/maintenance.md',

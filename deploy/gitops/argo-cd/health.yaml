@@ -32,7 +32,7 @@ data:
     if seen.Paused ~= nil and seen.Paused.status == "True" and ready.reason ~= "SpecInvalid" then
       return health("Healthy", "The group is paused, so there is no failover." .. trouble)
     end
-    -- The controller keeps the deadlines, since this check runs only when the object changes. Before 0.5.0 it kept none.
+    -- The controller keeps the deadlines, since this check runs only when the object changes.
     local settling = status.settling
     local isWaiting = settling ~= nil and settling.state == "Waiting"
     local change = status.transition

@@ -9,6 +9,7 @@ import { killAndWait } from '../../support/kill.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { until } from '../../support/redis/until.ts';
 import { unpackSource } from '../../support/released-source.ts';
+import { latestRelease } from '../../support/releases.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const servers = postgresForFile('directly');
@@ -17,8 +18,8 @@ const patience = { timeoutMs: 90_000, everyMs: 200 };
 const hasLed = ({ log }: ControllerProcess): boolean => log.includes('"leading"');
 const kill = ({ child }: ControllerProcess) => killAndWait(child.pid ?? assert.fail());
 
-test('a controller of 0.5.0 and this one have one leader at a time, whatever our rights are', async (t) => {
-  const root = unpackSource('559c4dad', temporaryFolder(t));
+test('a controller of the latest release and this one have one leader at a time, whatever our rights are', async (t) => {
+  const root = unpackSource(latestRelease, temporaryFolder(t));
   const stage = await DatabaseStage.raise(servers());
   t.after(() => stage.dispose());
   const pair = await startPair();
@@ -50,6 +51,8 @@ test('a controller of 0.5.0 and this one have one leader at a time, whatever our
 
   let released = stage.controller('released', {}, root);
   await untilLeading(released, { beats: true });
+  // As 0.5.0 has left them.
+  await stage.sql('REVOKE SELECT ON ALL SEQUENCES IN SCHEMA public FROM PUBLIC');
   await stage.sql('CREATE ROLE nightly LOGIN; GRANT SELECT ON ALL TABLES IN SCHEMA public TO nightly');
   await assert.rejects(stage.dump('nightly'), /permission denied for sequence/);
   let ours = stage.controller('ours');

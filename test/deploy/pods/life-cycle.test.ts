@@ -45,21 +45,6 @@ test('start settings that Redis has saved change and go with the template, and a
   assert.equal(await setting(pod, 'maxmemory'), '123456789');
 });
 
-test('a pod of 0.4.0 keeps its start settings when it restarts with the scripts of an upgrade', async (t) => {
-  const pod = await (await PodNetwork.create(t)).pod(0);
-  const scripts = join(unpackRelease(latestRelease, pod.file('etc')), 'helm/understudy-redis/files');
-  cpSync(scripts, pod.file('hooks'), { recursive: true });
-  pod.write('hooks/start.conf', 'databases 32\n');
-  pod.variables = {};
-  await pod.start();
-  await pod.cli('config', 'rewrite');
-  await pod.terminate();
-  rmSync(pod.file('hooks/start.conf'));
-  cpSync(join(redisChart, 'files'), pod.file('hooks'), { recursive: true });
-  await pod.start();
-  assert.equal(await setting(pod, 'databases'), '32');
-});
-
 test('a file that a kustomization adds to the scripts gives start settings too', async (t) => {
   const pod = await (await PodNetwork.create(t)).pod(0);
   pod.write('hooks/start.conf', 'databases 32\n');

@@ -55,13 +55,6 @@ test('other scripts get another ConfigMap, and neither Helm nor Argo CD deletes 
   });
 });
 
-test('the ConfigMap that the pods of 0.4.0 mount stays, with the scripts and without the new settings', () => {
-  const values = { startConfig: { 'io-thread': 2 }, modules: ['/new.so'] };
-  const objects = parseAllDocuments(helm(['template', 'redis', redisChart], values)).map((one) => one.toJS());
-  const released = objects.find(({ metadata }) => metadata.name === 'redis-hooks');
-  assert.deepEqual(released.data, render().ConfigMap.data);
-});
-
 test('the claim template has the type that the API server gives it', () => {
   assert.partialDeepStrictEqual(render().StatefulSet.spec?.volumeClaimTemplates, [
     { apiVersion: 'v1', kind: 'PersistentVolumeClaim' },

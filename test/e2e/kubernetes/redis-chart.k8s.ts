@@ -14,10 +14,8 @@ import { sharedServer } from './shared-server.ts';
 const server = await sharedServer();
 const folder = mkdtempSync(join(tmpdir(), 'understudy-releases-'));
 after(() => rmSync(folder, { recursive: true }));
-/** 0.4.0. All its revisions share one ConfigMap of scripts. */
-const sharedScripts = '37c08ba1';
 const released = new Map(
-  [firstRedisChart, sharedScripts, latestRelease].map((release) => [
+  [firstRedisChart, latestRelease].map((release) => [
     release,
     unpackRelease(release, mkdtempSync(join(folder, 'release-'))),
   ]),
@@ -118,7 +116,7 @@ for (const serverSide of ['true', 'false'])
       for (const name of mounted) assert.ok('hooks.sh' in (await get(`configmap/${name}`)).data);
     };
     for (const chart of [
-      join(released.get(sharedScripts) ?? '', 'helm/understudy-redis'),
+      latestChart,
       redisChart,
       later,
     ]) {
@@ -131,7 +129,6 @@ for (const serverSide of ['true', 'false'])
     }
     assert.equal(new Set(mounted).size, 3);
     assert.deepEqual(mounted.slice(3), [mounted[1], mounted[0]]);
-    assert.equal((await get('configmap/redis-hooks')).data['start.conf'], 'databases 32\n');
   });
 
 for (const flag of ['--reuse-values', '--reset-then-reuse-values'])

@@ -108,7 +108,7 @@ const slow: readonly string[] = [
   'controller/adapters/heartbeats/{postgres-idle-pools,postgres-pools,stalled-database}',
   'controller/adapters/stores/{file/state-dir,kubernetes/replica,postgres/{database-pair,slow-database}}',
   'controller/adapters/restore/{crash-matrix,follow-restore,killed,private-store,restore-command,tls}',
-  'controller/adapters/stores/{kubernetes/rotated-authority,postgres/{beats,preserved-data,released-peer,two-controllers}}',
+  'controller/adapters/stores/{kubernetes/rotated-authority,postgres/{beats,preserved-data,two-controllers}}',
   'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,resume,start-hook,unchanged,watchdog}}',
   'deploy/node-script/{clock-set-back,dormant-fence,last-resort,redis-alone,redis-config,rest,script-text,survey-sentinels}',
   'controller/{adapters/backup/preserved/stored-snapshots,commands/{cli/{answers,controller-view,slow-probe},git/repository}}',

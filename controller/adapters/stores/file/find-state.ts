@@ -94,7 +94,7 @@ function isNewer(a: StatusRecord, b: StatusRecord): boolean {
 
 /**
  * Returns the group's newest status record, from beside its file or from `others`. The former wins a tie, because an
- * edit by hand or by an older release keeps the revision. A copy that a rollback brings back has a lower revision.
+ * edit by hand keeps the revision. A copy that a rollback brings back has a lower revision.
  */
 export async function newestRecord(
   file: string,

@@ -12,7 +12,7 @@ const stepMs = 250;
 /** A sequence further behind the clock than this (ms) catches up by setval. One that is this far ahead gets no beat. */
 const maxDriftMs = 2_500;
 
-/** A beating lease's revision is set this far (ms) ahead of the clock. Commands up to 0.4.0 read its age from that. */
+/** A beating lease's revision is set this far (ms) ahead of the clock. A peer beats only until then. */
 export const revisionAheadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';

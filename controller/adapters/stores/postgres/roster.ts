@@ -76,15 +76,12 @@ export class Roster {
     this.stop = mirror.onChange((key) => this.#observe(mirror.get(key)));
   }
 
-  /**
-   * Whether to use beats: every recent peer can read them, and none has shut down, as it may return as an
-   * older release.
-   */
+  /** Whether to use beats: every recent peer can read them. */
   get mayBeat(): boolean {
     return [...this.#observations].every(([kind, { changedAt }]) => {
       if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;
       const row = this.#mirror.get({ group: this.#group, kind });
-      return row === undefined || (beatsIn(row.value) !== undefined && this.#memberOf(row)?.hasLeft !== true);
+      return row === undefined || beatsIn(row.value) !== undefined;
     });
   }
 

@@ -64,7 +64,7 @@ export async function changesPage(): Promise<string> {
       '- A replica whose disk fails keeps `replica-ignore-disk-write-errors yes`.',
       '- A deletion does not lift the write fence of a second primary.',
       '- An unreachable node keeps our values. `teardown` says so, and a deletion logs it.',
-      '- Releases up to 0.3.0 kept no earlier values in status. `teardown` then uses those that `setup` found. Without them, the write fence is lifted and the other lasting values stay.',
+      '- If status has no earlier values, `teardown` uses those that `setup` found. Without them, the write fence is lifted and the other lasting values stay.',
     ].join('\n'),
     '## On each node',
     'The list is for a group with a warm program, a timer and a virtual IP.',

@@ -6,6 +6,7 @@ import { code, page, table } from '../markdown.ts';
 const notes: Readonly<Record<string, string>> = {
   ailments: 'The findings of the running group.',
   heldBack: 'The actions that the controller postpones.',
+  lead: 'The verdict on the primary.',
   lookAgainInMs: 'The delay until the next probe.',
   reason: 'One of the [reasons](conditions.md).',
   records: 'For a file with a mistake, the last status of each group.',
@@ -33,6 +34,7 @@ export async function jsonPage(root: string): Promise<string> {
   return page(
     'JSON output',
     'With `--json`, the last line of stdout is one JSON document, and progress goes to stderr. A field may be absent. The column "Outcomes" names the values of `outcome` that a field comes with; it is empty if the field does not depend on that.',
+    'A few names differ from the terms of this manual. `silent` means unreachable or timed out, and an `order` is a power-off command. In `status.notices`, `troubles` are the alerts, and `told` names the sinks that were notified.',
     ...section('Every command', anyCommand),
     ...section('An edit of the spec that is not awaited', notAwaited),
     ...commands.flatMap((command) => section(`understudy ${command}`, command)),

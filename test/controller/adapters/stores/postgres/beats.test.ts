@@ -216,7 +216,7 @@ describe('beats', () => {
     assert.notEqual(await moved.write(heldBy('second'), seen, limitMs), 'conflict');
   });
 
-  test('a peer is heard through them, and one that has shut down gets rewritten rows', async (t) => {
+  test('a peer is heard through them, until it has shut down', async (t) => {
     const { stage, mirror } = await beatingLease(t, servers());
     const [own, peer] = [new Roster(mirror, 'one'), new Roster(stage.mirror(), 'one')];
     const heardAt = async (): Promise<number> => {
@@ -231,7 +231,7 @@ describe('beats', () => {
     assert.equal(row()?.revision, revision);
     await peer.report('second', { ...member('second'), hasLeft: true });
     await mirror.refresh();
-    assert.deepEqual([own.mayBeat, own.peers('first')], [false, []]);
+    assert.deepEqual([own.mayBeat, own.peers('first')], [true, []]);
   });
 
   test('a silent controller loses its row and its sequence, unless it ran on a node', async (t) => {
