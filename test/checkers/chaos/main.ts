@@ -13,7 +13,7 @@ import { nodeScriptProblems } from './node-script.ts';
 import { type ChaosResult, runChaos } from './run-chaos.ts';
 import { summaryOf } from './summary.ts';
 
-const usage = `npm run chaos -- [--minutes M] [--seed N] [--lab] [--json] [--keep]
+const usage = `.ci/suite chaos [--minutes M] [--seed N] [--lab] [--json] [--keep]
 Real Redis servers, bots, writers and the real controller under faults for M minutes (10); the same seed gives the
 same faults and pauses. Exit codes: 0 all held, 1 the run itself failed, 2 something happened that must not,
 3 no rest at the end, 64 these arguments make no sense, 130 interrupted.
@@ -74,7 +74,7 @@ async function main(): Promise<number> {
     ...nodeScriptProblems(result.nodeScript),
     ...(lab ? missedKinds(result.faults) : []),
   ];
-  const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;
+  const again = `.ci/suite chaos --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;
   report(again);
   try {
     const result = await runChaos(

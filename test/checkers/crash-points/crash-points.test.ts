@@ -6,7 +6,7 @@ import { runScenario, runSteady } from './run-scenario.ts';
 import { scenarios } from './scenarios.ts';
 import { isGood } from './table-row.ts';
 
-// All scenarios, old views and undone changes: npm run crash-points.
+// All scenarios, old views and undone changes: .ci/suite crash-points.
 test('a controller that is killed after any effect of a switchover or a failover changes neither the end nor any count', async (context) => {
   const chosen = scenarios.filter(({ name }) => name === 'switchover' || name === 'failover');
   const { table, notAgain } = await crashPoints({

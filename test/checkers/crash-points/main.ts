@@ -6,7 +6,7 @@ import { scenarios } from './scenarios.ts';
 
 const kinds = [...disturbances.map(({ name }) => name), 'undone' as const];
 
-const usage = `npm run crash-points -- [--json] [--scenario NAME]... [--disturbance NAME]... [--jobs N]
+const usage = `.ci/suite crash-points [--json] [--scenario NAME]... [--disturbance NAME]... [--jobs N]
 The real controller on real Redis servers is killed after each of its effects in turn; old views are replayed to it,
 and changes are undone between two of its looks. Progress goes to stderr.
   --scenario NAME     ${scenarios.map(({ name }) => name).join(', ')}; all, and what is undone, when none is named

@@ -52,7 +52,7 @@ test('what the simulated world does not know is covered by a test that is there'
       );
 });
 
-// All chains from the base, and more from every other spec: npm run fields.
+// All chains from the base, and more from every other spec: .ci/suite fields.
 test('a chain of edits ends as its last one alone does, and an edit that is taken back leaves nothing behind', async (context) => {
   const found: string[] = [];
   const result = await runFields({

@@ -1,7 +1,7 @@
 import { optionsOf, runChecker, wholeNumber } from '../../support/world/checker-arguments.ts';
 import { runFields } from './run-fields.ts';
 
-const usage = `npm run fields -- [--json] [--seed N] [--from-each N]
+const usage = `.ci/suite fields [--json] [--seed N] [--from-each N]
 Every field of the resource is changed in chains, S0→S1→S2 against S0→S2, cut off right after an edit, driven to an
 error and taken back. Progress and differences go to stderr.
   --seed N       which chains are run from the specs other than the base (1)

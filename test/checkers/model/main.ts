@@ -18,7 +18,7 @@ import { rootsOf } from './roots.ts';
 import type { SmallWorld } from './worlds.ts';
 import { reducedWorlds, worlds } from './worlds.ts';
 
-const usage = `npm run model -- [--json] [--reduced] [--no-mutants] [--world 0|1] [--part WORDS] [--list] [--sample N] [--mutant WORDS] [--replay PATH]
+const usage = `.ci/suite model [--json] [--reduced] [--no-mutants] [--world 0|1] [--part WORDS] [--list] [--sample N] [--mutant WORDS] [--replay PATH]
 Goes through every state of two small worlds with the production pass, and hunts mutants of it.
   --world N       one of them
   --part WORDS    the parts with these words in their names, and no mutants

@@ -52,7 +52,7 @@ const badFences = { events: 1, amidst: 'nothing', writes: 1, only: ['pull a'], r
 const pairs = { events: 2, amidst: 'nothing', only: revealing, roots: ['at rest'] } as const;
 
 /**
- * What `npm run model` goes through: every single event everywhere, and pairs of the revealing ones. `writes` counts
+ * What `.ci/suite model` goes through: every single event everywhere, and pairs of the revealing ones. `writes` counts
  * those of the root, too: one, but for the fresh one. The longest come first.
  */
 export const worlds: readonly SmallWorld[] = [

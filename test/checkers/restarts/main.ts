@@ -25,7 +25,7 @@ import { ruleNames } from './oracle.ts';
 import { type CaseResult, runCase } from './run-case.ts';
 import { allPairs, randomCases } from './sampling.ts';
 
-const usage = `npm run test:restarts -- [--random N [--seed N] | --case NAME...] [--DIMENSION VALUE,...] [--list] [--jobs N] [--logs DIR] [--json]
+const usage = `.ci/suite restarts [--random N [--seed N] | --case NAME...] [--DIMENSION VALUE,...] [--list] [--jobs N] [--logs DIR] [--json]
 Restarts real Redis servers under the real controller, and checks what becomes of confirmed writes. By default it covers
 all pairs of values. Progress goes to stderr. See test/checkers/restarts/README.md.
   --random N   draw N different cases instead

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { parseStages } from '../../support/gate/stage-table.ts';
+import { parseStages, parseSuites } from '../../support/gate/stage-table.ts';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
@@ -23,7 +23,7 @@ for (const [table, kinds] of [
 test('the gate draws no seed', () => {
   for (const { name, command } of rowsOf('proof')) {
     assert.doesNotMatch(command, /SEED|random/, name);
-    if (command.includes('run chaos')) assert.match(command, /--seed \d+/, name);
+    if (command.includes('suite chaos')) assert.match(command, /--seed \d+/, name);
   }
 });
 
@@ -36,18 +36,13 @@ test('the nightly soak has time for every stage of each kind', () => {
 test('CI, the gate, the soak and a release together run every checker and suite, and only scripts that exist', () => {
   const files = ['.ci/run', '.ci/proof.stages', '.ci/soak.stages', '.github/workflows/release.yml'];
   const text = files.map(read).join('\n');
-  const called = new Set([...text.matchAll(/npm run ([\w:-]+)/g)].map(([, name = '']) => name));
-  const suites = Object.keys(scripts).filter(
-    (name) => /^(test|check):/.test(name) || scripts[name]?.includes('test/checkers/'),
-  );
-  assert.deepEqual(
-    suites.filter((name) => !called.has(name)),
-    [],
-  );
-  assert.deepEqual(
-    [...called].filter((name) => !(name in scripts)),
-    [],
-  );
+  const called = new Set(text.match(/(?:npm run|\.ci\/suite) [\w:-]+/g));
+  const offered = [
+    ...Object.keys(scripts).map((name) => `npm run ${name}`),
+    ...[...parseSuites(read('.ci/suites')).keys()].map((name) => `.ci/suite ${name}`),
+  ];
+  const byHand = /^npm run (test|format|generate|prepare)$|^\.ci\/suite (lab-hosts|cluster|replay)$/;
+  assert.deepEqual(called, new Set(offered.filter((one) => !byHand.test(one))));
 });
 
 test('a release waits for the whole gate, and for the check of its artifacts', () => {

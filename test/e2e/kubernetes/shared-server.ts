@@ -17,7 +17,7 @@ export async function startSharedServer(): Promise<ApiServer> {
   return server;
 }
 
-/** The server of `test:kubernetes`. A file that is run by itself starts one. */
+/** The server of `.ci/suite kubernetes`. A file that is run by itself starts one. */
 export async function sharedServer(): Promise<SharedServer> {
   const kubeconfig = process.env.UNDERSTUDY_SHARED_KUBECONFIG;
   if (kubeconfig === undefined) {

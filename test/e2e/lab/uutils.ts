@@ -1,4 +1,4 @@
-/** The node script on a host like Ubuntu 26.04, with uutils, sudo-rs and soft reboots: `npm run test:uutils`, as root. */
+/** The node script on a host like Ubuntu 26.04, with uutils, sudo-rs and soft reboots: `.ci/suite uutils`, as root. */
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** `npm run test:lab` plays the catalogue on the checkout. `npm run test:shipped` and `test:patch-night` pass their name first. */
+/** `.ci/suite lab` plays the catalogue on the checkout. `npm run test:shipped` and `.ci/suite patch-night` pass their name first. */
 import { mkdtempSync, readdirSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -72,7 +72,7 @@ const pairs = (
 ).filter(({ name }) => flags.only?.includes(name) ?? true);
 const commandFor = ({ name }: Pair): string =>
   [
-    'npm run test:patch-night --',
+    '.ci/suite patch-night',
     ...(seed === undefined ? [] : [`--seed ${seed} --pairs ${count}`]),
     ...(commit === undefined ? [] : [`--commit ${commit}`]),
     `--only '${name}'`,

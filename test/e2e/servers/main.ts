@@ -11,7 +11,7 @@ import {
 } from '../../support/world/checker-arguments.ts';
 import { findServer, type Server, type ServerName, serverNames } from './servers.ts';
 
-const usage = `Usage: npm run test:servers -- [--only SERVER]... [--brief | --upgrades N] [--json]
+const usage = `Usage: .ci/suite servers [--only SERVER]... [--brief | --upgrades N] [--json]
 
 Runs the Redis conformance suite and test/e2e/servers/*.test.ts on each server,
 a rolling upgrade from Redis 7.0 to each newer one, and backups and restores

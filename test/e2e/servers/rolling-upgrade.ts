@@ -5,7 +5,7 @@ import { EveryTypeWriter } from './every-type-writer.ts';
 import { RealGroup } from './real-group.ts';
 
 /** The redis-server that replaces the one on PATH. main.ts sets it. */
-const newer = process.env.UNDERSTUDY_UPGRADE_TO ?? assert.fail('run this file with: npm run test:servers');
+const newer = process.env.UNDERSTUDY_UPGRADE_TO ?? assert.fail('run this file with: .ci/suite servers');
 
 async function upgrade(group: RealGroup, node: RedisServer): Promise<void> {
   // Redis refuses to stop while it writes its first AOF.

@@ -7,7 +7,7 @@ import { terminalOutput } from '../../../controller/ports/terminal-text.ts';
 import { attempt } from '../../../crd/attempt.ts';
 import { replay } from './replay.ts';
 
-const program: Command = new Command('npm run replay --')
+const program: Command = new Command('.ci/suite replay')
   .description('Decides again in each situation of a report, and fails if the controller decided otherwise.')
   .argument('<file>', 'written by understudy doctor --report')
   .option('--keep <name>', 'keep the report and its transcript as a test, in test/reconcilers/replay');

@@ -1,10 +1,16 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { filesRunBy } from '../tiers/tiers.ts';
-import type { Stage } from './stage-table.ts';
+import { parseSuites, type Stage } from './stage-table.ts';
 
 /** They decide which programs every stage runs, and in which versions. */
-const tools: readonly string[] = ['.npmrc', 'package.json', 'package-lock.json', 'deploy/bootstrap.sh'];
+const tools: readonly string[] = [
+  '.npmrc',
+  'package.json',
+  'package-lock.json',
+  'deploy/bootstrap.sh',
+  '.ci/suites',
+];
 
 /** In place of a folder: all the source that the stage's test code imports. */
 export const imported = 'imported';
@@ -23,12 +29,14 @@ export class StageInputs {
   readonly #root: string;
   readonly #files: ReadonlySet<string>;
   readonly #scripts: Readonly<Record<string, string>>;
+  readonly #suites: ReadonlyMap<string, string>;
   readonly #named = new Map<string, readonly string[]>();
 
   constructor(root: string, files: Iterable<string>) {
     this.#root = root;
     this.#files = new Set([...files].filter((file) => existsSync(join(root, file))));
     this.#scripts = JSON.parse(this.#read('package.json')).scripts;
+    this.#suites = parseSuites(this.#read('.ci/suites'));
   }
 
   /** Answers for deleted files too. */
@@ -60,7 +68,10 @@ export class StageInputs {
 
   #startedBy(command: string): string[] {
     const scripts = [...command.matchAll(/npm run (\S+)/g)].map(([, name = '']) => this.#scripts[name] ?? '');
-    const patterns = [command, ...scripts].join(' ').split(/[ ;]/).filter(isTestCode);
+    const suites = [...command.matchAll(/\.ci\/suite (\S+)/g)].map(
+      ([, name = '']) => this.#suites.get(name) ?? '',
+    );
+    const patterns = [command, ...scripts, ...suites].join(' ').split(/[ ;]/).filter(isTestCode);
     return [...patterns, ...globSync(patterns, { cwd: this.#root }), ...filesRunBy(command)];
   }
 

@@ -20,3 +20,7 @@ export function parseStages(table: string): Stage[] {
       return { name, kind, minutes: Number(minutes), command, inputs: below.join(' ').match(/\S+/g) ?? [] };
     });
 }
+
+/** From the name of each row of .ci/suites to its command. */
+export const parseSuites = (text: string): Map<string, string> =>
+  new Map([...text.matchAll(/^([\w-]+) +(.+)$/gm)].map(([, name = '', command = '']) => [name, command]));

@@ -12,7 +12,7 @@ import { summaryOf } from './summary.ts';
 
 const names = annoyances.map(({ name }) => name);
 
-export const harmlessUsage = `npm run chaos -- --harmless [--minutes M] [--seed N] [--store file|database] [--only NAME,...] [--break NAME] [--json] [--keep]
+export const harmlessUsage = `.ci/suite chaos --harmless [--minutes M] [--seed N] [--store file|database] [--only NAME,...] [--break NAME] [--json] [--keep]
 (root) One workload and the same annoyances for a managed group and for an unmanaged twin, on lab hosts. Exit code 2: the
 group's clients or programs fared worse than the twin's. 1: an annoyance or a client had no effect. The decisive
 annoyances come first, however short M is. The group is in a file for three quarters of M, and then in a database. From
@@ -80,7 +80,7 @@ export async function harmlessCommand(
   const chosen = (['store', 'only', 'break'] as const).flatMap((name) =>
     flags[name] === undefined ? [] : ` --${name} ${flags[name]}`,
   );
-  const again = `npm run chaos -- --harmless --seed ${seed} --minutes ${minutes}${chosen.join('')}`;
+  const again = `.ci/suite chaos --harmless --seed ${seed} --minutes ${minutes}${chosen.join('')}`;
   report(again);
   const results: HarmlessResult[] = [];
   for (const [store, share] of shares)

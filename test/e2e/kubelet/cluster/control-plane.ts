@@ -55,7 +55,7 @@ async function assignUserIds(): Promise<void> {
   await create(`${api}/mutatingadmissionpolicybindings`, { metadata, spec: { policyName: metadata.name } });
 }
 
-assert.ok(isInCluster(), 'This needs the namespaces of: npm run cluster -- up');
+assert.ok(isInCluster(), 'This needs the namespaces of: .ci/suite cluster up');
 mkdirSync(join(runFolder, 'bin'), { recursive: true });
 for (const name of ['understudy', 'kubectl-understudy'])
   symlinkSync(join(repository, 'deploy/understudy'), join(runFolder, 'bin', name));

@@ -28,7 +28,7 @@ export interface ClusterOptions {
 export async function up({ keep, withRelease }: ClusterOptions): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('The cluster needs root.');
   if (runningPid() !== undefined)
-    throw new Error('A cluster is up already. To stop it, run: npm run cluster -- down');
+    throw new Error('A cluster is up already. To stop it, run: .ci/suite cluster down');
   rmSync(logs, { recursive: true, force: true });
   mkdirSync(logs, { recursive: true });
   console.error('Building the images …');
@@ -58,7 +58,7 @@ export async function up({ keep, withRelease }: ClusterOptions): Promise<void> {
 /** Runs a command beside the control plane, and resolves to its exit code. */
 export function enter(argv: readonly string[]): Promise<number> {
   const pid = runningPid();
-  if (pid === undefined) throw new Error('No cluster is up. To start one, run: npm run cluster -- up');
+  if (pid === undefined) throw new Error('No cluster is up. To start one, run: .ci/suite cluster up');
   const namespaces = [
     `--target=${pid}`,
     '--net',

@@ -1,10 +1,10 @@
-/** `npm run cluster`: the cluster of test:statefulset, to use by hand. */
+/** `.ci/suite cluster`: the cluster of test:statefulset, to use by hand. */
 import { Argument, Command } from 'commander';
 import { isInCluster, logs } from './layout.ts';
 import { down, enter, up } from './life-cycle.ts';
 import { nodeNamed, nodes } from './nodes.ts';
 
-const program = new Command('npm run cluster --').enablePositionalOptions();
+const program = new Command('.ci/suite cluster').enablePositionalOptions();
 
 program
   .command('up')
@@ -12,7 +12,7 @@ program
   .action(async () => {
     await up({ keep: true, withRelease: true });
     console.error(
-      `The cluster is up, and its logs are in ${logs}. Try: npm run cluster -- run kubectl get nodes`,
+      `The cluster is up, and its logs are in ${logs}. Try: .ci/suite cluster run kubectl get nodes`,
     );
   });
 program.command('down').description('stop the cluster and discard its data').action(down);

@@ -281,7 +281,7 @@ export const helm: TargetKind = {
   async open(lab) {
     const folder = join(lab.folder, 'helm');
     if (existsSync(folder))
-      throw new Error('The API server does not outlive a run. First run: npm run lab -- clean');
+      throw new Error('The API server does not outlive a run. First run: .ci/suite lab-hosts clean');
     mkdirSync(folder, { mode: 0o700 });
     const server = await ApiServer.start();
     return new HelmTarget(lab, server, await LoopbackDoor.open(server.port, lab.enter([])), folder);
