@@ -175,7 +175,10 @@ export function customResourceDefinition(): unknown {
           status: {
             // Helm and Flux take an object without status for healthy.
             default: { observedGeneration: 0 },
-            ...(schemaOf(statusSchema.extend(formerFields).describe(descriptionOf(shape.status)), 'status') as object),
+            ...(schemaOf(
+              statusSchema.extend(formerFields).describe(descriptionOf(shape.status)),
+              'status',
+            ) as object),
           },
         },
       },

@@ -2319,7 +2319,7 @@ spec:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
                   type: string
                 handledPrimary:
-                  description: Former name of lastRequestedPrimary, for older controllers
+                  description: Former name of lastRequestedPrimary, which is only read
                   type: string
                 replicaLagBytes:
                   description: "Bytes by which the slowest replica is behind: 0 up to maxLagBytes, a power of ten above that. The metrics have the exact number"
@@ -2480,7 +2480,7 @@ spec:
                       type: number
                       minimum: 0
                     unheardSeconds:
-                      description: Former name of unreplicatedSeconds, for older controllers
+                      description: Former name of unreplicatedSeconds, which is only read
                       type: number
                       minimum: 0
                     lostBytes:
@@ -2580,7 +2580,7 @@ spec:
                     description: Name of a node
                     type: string
                 unsaved:
-                  description: Former name of configNotSaved, for older controllers
+                  description: Former name of configNotSaved, which is only read
                   type: array
                   items:
                     description: Name of a node
@@ -2630,47 +2630,6 @@ spec:
                           until:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
-                raisedBuffer:
-                  description: The client-output-buffer-limit for replicas, while it is raised for a full resync
-                  type: object
-                  required:
-                    - node
-                    - previous
-                    - raised
-                  properties:
-                    node:
-                      description: Name of a node
-                      type: string
-                    previous:
-                      description: The limit to restore
-                      type: string
-                    raised:
-                      description: The limit until then
-                      type: string
-                raisedBacklogs:
-                  description: The repl-backlog-size of nodes, while it is raised for a switchover or a restore
-                  type: array
-                  items:
-                    description: One node
-                    type: object
-                    required:
-                      - node
-                      - previous
-                      - raised
-                    properties:
-                      node:
-                        description: Name of a node
-                        type: string
-                      previous:
-                        description: The size to restore, in bytes
-                        type: integer
-                        format: int64
-                        minimum: 0
-                      raised:
-                        description: The size until then
-                        type: integer
-                        format: int64
-                        minimum: 0
                 stoppedRedis:
                   description: Nodes whose Redis the controller or a watchdog stopped to fence it. The controller starts it again
                   type: array
@@ -2777,7 +2736,7 @@ spec:
                     description: annotation=value
                     type: string
                 lapsedAnswers:
-                  description: Former name of expiredOverrides, for older controllers
+                  description: Former name of expiredOverrides, which is only read
                   type: array
                   items:
                     description: annotation=value
@@ -3421,7 +3380,7 @@ spec:
                           description: The command reads and writes the backups, not the controller
                           type: boolean
                         wantsAhead:
-                          description: That command may report `ahead`, which 0.4.0 would reject
+                          description: That command may report `ahead`
                           type: boolean
                         startTime:
                           description: Timestamp (RFC 3339, UTC)
@@ -4879,7 +4838,7 @@ spec:
                       type: number
                       minimum: 0
                     unheardSeconds:
-                      description: Former name of unreplicatedSeconds, for older controllers
+                      description: Former name of unreplicatedSeconds, which is only read
                       type: number
                       minimum: 0
                     lostBytes:
@@ -4891,7 +4850,7 @@ spec:
                       description: "false: more may be lost, within unreplicatedSeconds"
                       type: boolean
                     lostBytesKnown:
-                      description: Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate
+                      description: In a failover without it, an inexact lostBytes is an upper estimate
                       type: boolean
                     lostKeys:
                       description: Keys lost when the primary restarted without most of its data
@@ -5125,7 +5084,7 @@ spec:
                         type: number
                         minimum: 0
                       unheardSeconds:
-                        description: Former name of unreplicatedSeconds, for older controllers
+                        description: Former name of unreplicatedSeconds, which is only read
                         type: number
                         minimum: 0
                       lostBytes:
@@ -5137,7 +5096,7 @@ spec:
                         description: "false: more may be lost, within unreplicatedSeconds"
                         type: boolean
                       lostBytesKnown:
-                        description: Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate
+                        description: In a failover without it, an inexact lostBytes is an upper estimate
                         type: boolean
                       lostKeys:
                         description: Keys lost when the primary restarted without most of its data
@@ -5889,4 +5848,45 @@ spec:
                         directory:
                           description: Where they are, if not in spec.backup.to
                           type: string
+                raisedBuffer:
+                  description: Former place of an entry of internal.temporarySettings, which is only read
+                  type: object
+                  required:
+                    - node
+                    - previous
+                    - raised
+                  properties:
+                    node:
+                      description: Name of the node
+                      type: string
+                    previous:
+                      description: The value to restore
+                      type: string
+                    raised:
+                      description: The value until then
+                      type: string
+                raisedBacklogs:
+                  description: Former place of an entry of internal.temporarySettings, which is only read
+                  type: array
+                  items:
+                    description: One node
+                    type: object
+                    required:
+                      - node
+                      - previous
+                      - raised
+                    properties:
+                      node:
+                        description: Name of the node
+                        type: string
+                      previous:
+                        description: The value to restore
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      raised:
+                        description: The value until then
+                        type: integer
+                        format: int64
+                        minimum: 0
               x-kubernetes-map-type: atomic

@@ -31,7 +31,10 @@ const moved = 'Former place of an entry of internal.temporarySettings, which is 
 /** The CRD keeps these, or the API server would drop them from a stored status before we have read it. */
 export const formerFields = {
   raisedBuffer: raised(z.string()).optional().describe(moved),
-  raisedBacklogs: z.array(raised(z.int().min(0)).describe('One node')).optional().describe(moved),
+  raisedBacklogs: z
+    .array(raised(z.int().min(0)).describe('One node'))
+    .optional()
+    .describe(moved),
 };
 
 /** Returns a copy. What it does not understand stays as it is, for the schema to judge. */
@@ -44,7 +47,9 @@ export function migrateStatus(stored: unknown): unknown {
 /** Where both names are stored, the former ones count: a 0.1.0 after a downgrade has updated only those. */
 function withCurrentNames(status: Stored): Stored {
   const hasFormer = Object.hasOwn(status, 'handledPrimary');
-  return mapNames(status, (name) => (hasFormer && formerNames.has(name) ? [] : [renamed[name] ?? name])) as Stored;
+  return mapNames(status, (name) =>
+    hasFormer && formerNames.has(name) ? [] : [renamed[name] ?? name],
+  ) as Stored;
 }
 
 /** A deep copy in which every field has the names that `namesOf` gives. Each read of status makes one. */
@@ -60,7 +65,9 @@ function mapNames(value: unknown, namesOf: (name: string) => string[]): unknown 
 const withRaisedValues = z.looseObject({
   ...formerFields,
   internal: z
-    .looseObject({ temporarySettings: z.array(z.looseObject({ node: z.string(), name: z.string() })).optional() })
+    .looseObject({
+      temporarySettings: z.array(z.looseObject({ node: z.string(), name: z.string() })).optional(),
+    })
     .optional(),
 });
 
@@ -70,7 +77,11 @@ function withTemporarySettings(status: Stored): Stored {
   const parsed = withRaisedValues.safeParse(status).data;
   if (parsed === undefined) return status;
   const { raisedBuffer, raisedBacklogs = [], internal, ...rest } = parsed;
-  const entry = (name: string, prefix: string, one: { node: string; previous: unknown; raised: unknown }) => ({
+  const entry = (
+    name: string,
+    prefix: string,
+    one: { node: string; previous: unknown; raised: unknown },
+  ) => ({
     node: one.node,
     name,
     earlier: `${prefix}${one.previous}`,
@@ -87,4 +98,6 @@ function withTemporarySettings(status: Stored): Stored {
 
 /** Up to 0.8.0, findings, events and queued notifications may quote a failed check's output, and with it a secret. */
 const withoutCheckOutput = (status: Stored): Stored =>
-  mapStrings(status, (text) => text.replace(/(Its last words: )(.*(?= To run it again, run: )|.*)/g, `$1${redacted}`));
+  mapStrings(status, (text) =>
+    text.replace(/(Its last words: )(.*(?= To run it again, run: )|.*)/g, `$1${redacted}`),
+  );

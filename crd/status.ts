@@ -103,9 +103,7 @@ const transitionRecordSchema = z.strictObject({
     .optional()
     .describe('Bytes of the replication stream that the new primary is known to lack'),
   lostBytesExact: flag('false: more may be lost, within unreplicatedSeconds'),
-  lostBytesKnown: flag(
-    'In a failover without it, an inexact lostBytes is an upper estimate',
-  ),
+  lostBytesKnown: flag('In a failover without it, an inexact lostBytes is an upper estimate'),
   lostKeys: z
     .int()
     .min(1)

@@ -48,7 +48,8 @@ function failingResync(
   }
   const why = paragraph(
     `Most often, the writes during it exceed ${bufferLimit} on ${source.name}.`,
-    temporaryOn(status, source.name, bufferLimit) && 'The controller has raised it as far as is safe, until the resync is over.',
+    temporaryOn(status, source.name, bufferLimit) &&
+      'The controller has raised it as far as is safe, until the resync is over.',
     `If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory.`,
     `Otherwise read the log of ${name}: check its disk, its version and repl-timeout.`,
   );

@@ -68,8 +68,6 @@ saved_settings() { # NAMES_TO_OMIT
 
 # "CHECKSUM NAMES" of the previous start, or nothing.
 previous=$(sed -n "s/^$record //p" "$config" 2>/dev/null || :)
-# The template of 0.4.0 has no settings, so such a pod keeps those of its last start.
-[ -n "${START_SETTINGS-}" ] || [ -z "$previous" ] || exit 0
 settings=$(start_settings)
 checksum=$(printf %s "$settings" | sha256sum | cut -c 1-16) names=$(names_in "$settings")
 # An ordinary start writes nothing, so it works on a full volume.

@@ -27,5 +27,7 @@ export const temporaryOn = (status: Status, node: string, name: string): Tempora
   temporaryValues(status).find((one) => one.node === node && one.name === name);
 
 export function withTemporaryValues(status: Status, values: TemporaryValue[]): Status {
-  return isSame(temporaryValues(status), values) ? status : withInternal(status, { temporarySettings: values });
+  return isSame(temporaryValues(status), values)
+    ? status
+    : withInternal(status, { temporarySettings: values });
 }

@@ -102,7 +102,10 @@ describe('advice on real Redis', { concurrency: 3 }, () => {
     await stage.b.untilLinked();
     stopWriting();
     stage.startController();
-    await stage.untilStatus('the end of the repair', ({ internal }) => internal?.temporarySettings === undefined);
+    await stage.untilStatus(
+      'the end of the repair',
+      ({ internal }) => internal?.temporarySettings === undefined,
+    );
     assert.match(await limit(), / 2097152 0 0 /);
     await stage.untilReady();
   });

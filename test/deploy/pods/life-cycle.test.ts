@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { TlsAuthority } from '../../support/redis/tls-authority.ts';
 import { until } from '../../support/redis/until.ts';
-import { latestRelease } from '../../support/releases.ts';
-import { redisChart, unpackRelease } from '../redis-chart/helm.ts';
 import { type Pod, PodNetwork, password } from './pod.ts';
 
 const setting = async (pod: Pod, name: string) => (await pod.cli('config', 'get', name)).split('\n')[1];

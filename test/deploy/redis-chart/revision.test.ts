@@ -4,8 +4,7 @@ import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parseAllDocuments } from 'yaml';
-import { helm, podOf, type Rendered, redisChart, render } from './helm.ts';
+import { podOf, type Rendered, redisChart, render } from './helm.ts';
 
 const variablesOf = (objects: Rendered) =>
   Object.fromEntries(podOf(objects).containers[0]?.env?.map(({ name, value }) => [name, value]) ?? []);

@@ -115,11 +115,7 @@ for (const serverSide of ['true', 'false'])
       mounted.push((await get('statefulset/redis')).spec.template.spec.volumes[0].configMap.name);
       for (const name of mounted) assert.ok('hooks.sh' in (await get(`configmap/${name}`)).data);
     };
-    for (const chart of [
-      latestChart,
-      redisChart,
-      later,
-    ]) {
+    for (const chart of [latestChart, redisChart, later]) {
       upgrade({ startConfig: { databases: 32 } }, flags, chart);
       await noteMounted();
     }

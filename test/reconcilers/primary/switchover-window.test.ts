@@ -51,7 +51,7 @@ for (const [name, ask] of Object.entries(requests)) {
       [group.statusWrites, status.notices?.outbox, status.settling],
       [writes, undefined, undefined],
     );
-    assert.doesNotMatch(JSON.stringify(toStored(status, undefined, { metadata: { name: 'group' } })), /Stalled/);
+    assert.doesNotMatch(JSON.stringify(toStored(status, undefined)), /Stalled/);
     await runLoop(group, 5);
     assert.equal(group.status.currentPrimary, 'b');
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readStatus } from '../../../../crd/read-status.ts';
 import { releaseNode, releaseNodes } from '../../../../controller/loop/pass/release-nodes.ts';
+import { readStatus } from '../../../../crd/read-status.ts';
 import { endProcess } from '../../../support/node/server.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
 import { simClock } from '../../../support/world/sim-ports.ts';
@@ -86,7 +86,8 @@ test('a node that is taken out gets its settings back, and the others keep ours'
 
 const opened = (stored: object) => readStatus(stored)?.status ?? assert.fail();
 const raisedBacklog = { name: backlog, earlier: '1048576', value: '67108864' };
-const raisedBacklogs = ({ status }: SimGroup) => (status.internal?.temporarySettings ?? []).filter(({ name }) => name === backlog);
+const raisedBacklogs = ({ status }: SimGroup) =>
+  (status.internal?.temporarySettings ?? []).filter(({ name }) => name === backlog);
 
 for (const paused of [false, true])
   test(`what 0.3.0 has raised is restored in a ${paused ? 'paused' : 'running'} group, unless somebody has changed it`, async () => {
