@@ -40,7 +40,7 @@ export const catalogue = {
   "CandidateTooSmall": {"step":"Raise maxmemory in spec.redis.config."},
   "CandidateUnproven": {"advice":"judgement"},
   "CandidatePriorityZero": {"advice":"safe","step":"To allow promotion, set replica-priority 100 there."},
-  "CandidateStartsAsReplica": {},
+  "CandidateStartsAsReplica": {"advice":"judgement"},
   "CandidateHostSilent": {"step":"Check sshd and the network."},
   "CandidateUnitMissing": {"advice":"safe","step":"Install, unmask or correct the unit file there."},
   "NodeDrained": {"severity":"info","advice":"safe","failsDoctor":true,"inDoctor":{"subject":"drained","urgency":2}},

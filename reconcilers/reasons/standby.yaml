@@ -120,6 +120,7 @@ reasons:
   CandidateStartsAsReplica:
     meaning: The standby was started with `replicaof`, and cannot save another role. It is not promoted, because its next start would replace its data with an older copy.
     remedy: Restart it [without `replicaof`](../docker.md#a-standby-that-starts-as-a-replica), or fix `ConfigFileNotWritten`.
+    advice: judgement
     repaired: { ground: reach }
   CandidateHostSilent:
     meaning: The standby's host is unreachable, so programs cannot start there.
