@@ -169,8 +169,6 @@ async function awaitFailoverReady(
   terminal.err(
     `Waiting up to ${readySeconds} s until a failover would succeed. Ctrl-C ends only the wait.\n`,
   );
-  // Only an edit gives a container its gate, and the outcome asks for that.
-  const excused = coversPrograms ? [] : [Reason.GateMissing];
   const shownReasons = new Set<string>();
   const isDone = await untilTrue(access, readySeconds, (status) => {
     const unmet = status.conditions?.find(
@@ -185,10 +183,9 @@ async function awaitFailoverReady(
       listsAllNodes &&
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
-      (isStandbyReady(spec, status, excused) ||
+      (isStandbyReady(spec, status) ||
         // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
-        (spec.failover.leaseSeconds === 0 &&
-          isBlockedOnlyBy(status, [...excused, ...Object.values(fenceFaults)])))
+        (spec.failover.leaseSeconds === 0 && isBlockedOnlyBy(status, Object.values(fenceFaults))))
     );
   });
   if (!isDone) {
