@@ -47,6 +47,6 @@ const machineLossReasons = (spec: Policy): readonly string[] => [
  * be set up to survive a Redis crash but not a lost machine. It would never be `FailoverReady`, so
  * `machineLossReasons` are ignored.
  */
-export const isStandbyReady = (spec: Policy, status: Report, excused: readonly string[] = []): boolean =>
+export const isStandbyReady = (spec: Policy, status: Report): boolean =>
   isTrue(status, 'FailoverReady') ||
-  isBlockedOnlyBy(status, needsStopProof(spec) ? excused : [...excused, ...machineLossReasons(spec)]);
+  isBlockedOnlyBy(status, needsStopProof(spec) ? [] : machineLossReasons(spec));

@@ -1,13 +1,19 @@
 /** An operator who knows only what status prints. */
 import type { Remedy } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { isNodeCommand, runOnNode } from '../../support/node/advised-commands.ts';
+import {
+  isNodeCommand,
+  isProgramRestart,
+  restartProgram,
+  runOnNode,
+} from '../../support/node/advised-commands.ts';
 import type { Stage } from '../../support/node/stage.ts';
 import { givenUpMs } from './given-up.ts';
 import type { Judge } from './judge.ts';
 import type { SimStore } from './sim-store.ts';
 
-export const isAsking = (status: Status): boolean => offered(status).length + urgent(status).length > 0;
+export const isAsking = (status: Status): boolean =>
+  offered(status).length + urgent(status).length + warming(status).length > 0;
 
 /** The nodes whose data can be accepted by a command that status prints. */
 const offered = ({ conditions = [] }: Status): string[] =>
@@ -20,6 +26,12 @@ const urgent = ({ findings = [] }: Status): Remedy[] =>
     severity === 'critical' ? remedies.filter(isNodeCommand) : [],
   );
 
+/** A warm program that has ended before a probe saw it at its gate stays cold until a person restarts it. */
+const warming = ({ findings = [], internal }: Status): Remedy[] =>
+  internal?.gateFaults === undefined
+    ? []
+    : findings.flatMap(({ remedies = [] }) => remedies.filter(isProgramRestart));
+
 /** An earlier hand would hide an outage that the controller should have ended. */
 const wakesAfterMs = 180_000;
 
@@ -29,7 +41,10 @@ export function followAdvice(stage: Stage, { status, clocks }: SimStore): Remedy
     ...(status.conditions ?? []).map(({ lastTransitionTime }) => clocks.trueTime(lastTransitionTime)),
   );
   if (offered(status).length > 0 || stage.now - since < wakesAfterMs) return [];
-  return urgent(status).filter((remedy) => runOnNode(stage, remedy));
+  return [
+    ...urgent(status).filter((remedy) => runOnNode(stage, remedy)),
+    ...warming(status).filter((remedy) => restartProgram(stage, remedy)),
+  ];
 }
 
 /** A careful operator rather waits for another node than give up more of its writes (ms) for a promotion. */

@@ -3,6 +3,7 @@ import type { Remedy } from '../../../crd/status/finding-status.ts';
 import { startsUnits } from './machine.ts';
 import { type Server, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
+import { enter, isPastGate } from './unit.ts';
 
 /** Each returns whether it has changed anything. */
 const commands: Readonly<Record<string, (server: Server, now: number) => boolean>> = {
@@ -21,6 +22,17 @@ const commands: Readonly<Record<string, (server: Server, now: number) => boolean
 const keyOf = ({ args }: Remedy): string => args.join(' ').replace(/ -h \S+/, '');
 
 export const isNodeCommand = (remedy: Remedy): boolean => Object.hasOwn(commands, keyOf(remedy));
+
+/** Whether the remedy is the restart that makes a program warm again. */
+export const isProgramRestart = ({ args }: Remedy): boolean =>
+  /^systemctl restart bot-\S+$/.test(args.join(' '));
+
+export function restartProgram(stage: Stage, { on, args }: Remedy): boolean {
+  const unit = stage.machine(on).units.get(args.at(-1) ?? '');
+  const isWorking = unit?.state === 'running' && isPastGate(unit);
+  if (isWorking) enter(unit, 'running', stage.now);
+  return isWorking;
+}
 
 export const runOnNode = (stage: Stage, remedy: Remedy): boolean =>
   startsUnits(stage.machine(remedy.on)) &&
