@@ -3,7 +3,9 @@
 #   local-gate.sh watch|keep GATE MARKER RECORD
 # watch begins anew. keep only replaces a watcher that has died. MARKER is the variable in the environment of the
 # unit's processes, and RECORD the file of its supervisor.
+# shellcheck shell=dash source-path=SCRIPTDIR
 set -uf
+# shellcheck source=node/units/gate-watch.sh
 . "${0%/*}/node/units/gate-watch.sh"
 
 # The main process may have overwritten its environment with a title.

@@ -36,18 +36,21 @@ keep_watcher() { # GATE FINDER...
 }
 
 await_read() { # FIFO GATE FINDER...
-  local fifo="$1" gate="$2" waiter timer
+  local fifo="$1" gate="$2" waiter janitor
   shift 2
   while is_watched "$gate"; do
     pass_reader "$fifo" "$@" &
     waiter=$!
     # Nothing else would end the wait if the gate has been shut or deleted.
-    (sleep 10 && kill $waiter) 8<&- &
-    timer=$!
+    {
+      while is_watched "$gate"; do /bin/sleep 5; done
+      kill $waiter
+    } 8<&- &
+    janitor=$!
     wait $waiter
-    kill $timer
+    kill $janitor
     # A reader that has passed needs a moment to see the end of the file.
-    sleep 0.1
+    /bin/sleep 0.1
   done
 }
 
@@ -62,7 +65,7 @@ pass_reader() { # FIFO FINDER...
       date +%s >"$fifo.read" && (umask 022 && echo open >"$fifo.open") && mv -f "$fifo.open" "$fifo"
       break
     fi
-    sleep 0.1
+    /bin/sleep 0.1
   done
   echo open >&3
 }
