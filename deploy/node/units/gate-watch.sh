@@ -14,10 +14,11 @@ is_watched() { [ -p "$1" ] && [ -L "$1" ]; } # GATE
 watch_gate() { # GATE
   local fifo="${1%/*}/.watched/${1##*/}"
   (umask 022 && mkdir -p "${fifo%/*}") && rm -f "$fifo.new" "$fifo.link" || return 1
-  # With content, the file has a block that keep_watcher can overwrite on a full disk.
-  [ -s "$fifo.pid" ] || echo 0 >"$fifo.pid" || return 1
-  # An earlier watcher may still wait at the FIFO.
-  [ -p "$fifo" ] || { mkfifo -m 644 "$fifo.new" && mv -f "$fifo.new" "$fifo"; } || return 1
+  # An earlier watcher may still wait at the FIFO, or at one that has been replaced. It counts only in the first case.
+  if [ ! -p "$fifo" ]; then
+    # With content, the file has a block that keep_watcher can overwrite on a full disk.
+    { rm -f "$fifo.pid" && echo 0 >"$fifo.pid" && mkfifo -m 644 "$fifo.new" && mv -f "$fifo.new" "$fifo"; } || return 1
+  fi
   ln -s ".watched/${1##*/}" "$fifo.link" && mv -f "$fifo.link" "$1"
 }
 
