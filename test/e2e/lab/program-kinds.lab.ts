@@ -103,6 +103,8 @@ test('only the warm programs that read their gates are started on the standby, a
   await on(controller, `cat >${file}.new; mv ${file}.new ${file}`, String(group));
   await understudy('setup --yes');
   await logs.untilWorking(first);
+  // The controller may have started them before setup had installed their gates.
+  await on(first, `systemctl restart ${unitsLike(/^warm-(plain|shell|container-recipe)/).join(' ')}`);
   const { findings = [] } = await untilInReserve(second);
   assert.deepEqual(
     findings.flatMap(({ reason, subject }) => (reason === 'GateUnproven' ? subject : [])).sort(),
