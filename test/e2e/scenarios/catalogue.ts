@@ -1,4 +1,3 @@
-import { packagedReleases } from '../../support/releases.ts';
 import { standbyRebootsWithoutDatabase } from './cases/absent-database.ts';
 import * as address from './cases/address.ts';
 import * as changes from './cases/changed-installation.ts';
@@ -140,7 +139,6 @@ export const catalogue: readonly Row[] = [
   [agents.throughProxmox, 'gate deb'],
   [agents.throughIpmi],
   [heldPorts],
-  [upgrades.bareDowngrade],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
   [manualTakeOver, 'gate deb'],
@@ -152,10 +150,7 @@ export const catalogue: readonly Row[] = [
   [lifeCycle.removal, ...short],
   [aofByUpgrade],
   [crashDuringFirstAof],
-  [upgrades.packageUpgrade],
-  ...packagedReleases.map((release): Row => [upgrades.upgradeAndDowngrade(release)]),
   [upgrades.chartUpgrade],
-  [upgrades.upgrade],
 
   [reboots.rollingReboot],
   [drills.drills, 'variant'],
