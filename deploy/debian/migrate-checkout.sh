@@ -17,11 +17,10 @@ save() {
 # The mirror replaces these lines, whose copies would not follow a change of the secret. setup leaves them out too.
 mirrored='^LoadCredential=([^:]+):/etc/understudy/\1$'
 
-# The checksums are those of the mirror's unit, and of each unit of the controller that a checkout has shipped.
+# The checksums are those of the mirror's unit and the controller's, as a checkout ships them.
 is_unedited() {
   case $(grep -Ev -e '^#' -e "$mirrored" "$1" | cksum) in
-    '3024728479 1053' | '1908036786 1073' | '2751511355 1202' | '3685296459 1449' | '3325220128 1675' | \
-      '2147700748 1694' | '287819666 1704') return 0 ;;
+    '3024728479 1053' | '287819666 1704') return 0 ;;
   esac
   cmp -s "$1" "$root/opt/understudy/deploy/systemd/${1##*/}"
 }

@@ -39,15 +39,11 @@ ExecStart=/usr/bin/understudy run --http-token-from /run/credentials/understudy.
 
 test('the units that setup has installed are removed too, so that those of the package take effect', (context) => {
   const mirror = 'etc/systemd/system/understudy-secrets.service';
-  const installed = asSetupInstalls(shipped);
-  const until070 = installed.replace('Type=exec\n', '');
-  for (const text of [installed, until070]) {
-    const read = migrated(context, {
-      [unit]: text,
-      [mirror]: source('deploy/systemd/understudy-secrets.service'),
-    });
-    assert.deepEqual([read(unit), read(mirror)], ['absent', 'absent']);
-  }
+  const read = migrated(context, {
+    [unit]: asSetupInstalls(shipped),
+    [mirror]: source('deploy/systemd/understudy-secrets.service'),
+  });
+  assert.deepEqual([read(unit), read(mirror)], ['absent', 'absent']);
 });
 
 test('a unit that a checkout between two releases has shipped is removed, unless it was edited', (context) => {
