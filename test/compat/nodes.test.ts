@@ -15,9 +15,8 @@ import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { hostAt } from '../controller/adapters/hosts/ssh/ssh-stage.ts';
 import { until } from '../support/redis/until.ts';
 import { installation, Machine } from './machine.ts';
-import { releaseFile, releases } from './releases.ts';
+import { latestRecording, releaseFile, releases } from './releases.ts';
 
-const withoutDismiss = ['c05b4ec', 'c86ff7c', '4fc10a3'];
 const done = { kind: 'done' };
 const { units, redisUnit } = installation;
 const lease = {
@@ -51,120 +50,125 @@ async function installThisVersion(machine: Machine): Promise<void> {
   }
 }
 
+async function assertDismisses(
+  context: TestContext,
+  machine: Machine,
+  paths: readonly string[],
+): Promise<void> {
+  const path = `/${paths.find((file) => /epoch.*\.rdb$/.test(file))}`;
+  const snapshot = { node: 'a', path, bytes: 13, epoch: 4 };
+  const nodes = [{ name: 'a', host: await connect(context, machine) }];
+  const group = { status: { preserved: [snapshot] }, connect: async () => nodes };
+  assert.deepEqual(await dismissSnapshots(group, [keptId(snapshot)]), {
+    dismissed: [keptId(snapshot)],
+    failed: [],
+  });
+  assert.ok(!existsSync(join(machine.stage.root, path)));
+}
+
+describe('the node script of the latest release', () => {
+  const archive = releaseFile(latestRecording, 'node.tar.gz');
+
+  test('starts and stops programs and Redis, and refuses an old epoch', async (context) => {
+    await using machine = await Machine.create();
+    machine.unpack(archive);
+    const host = await connect(context, machine);
+    assert.equal((await observe(host)).epoch, 4);
+    for (const stop of ['stopUnits', 'beginStop'] as const) {
+      assert.deepEqual(await host.startUnits(units, 5), done);
+      assert.equal((await observe(host)).units[0]?.state, 'running');
+      assert.deepEqual(await host[stop](units, 5), done);
+      assert.equal((await observe(host)).units[0]?.state, 'stopped');
+    }
+    for (const [order, state] of [
+      ['stopRedis', 'inactive'],
+      ['startRedis', 'active'],
+    ] as const) {
+      assert.deepEqual(await host.runCommand(order, 5), done);
+      assert.equal(await machine.stage.stateOf(redisUnit), state);
+    }
+    const late = await host.startUnits(units, 4);
+    assert.ok(late.kind === 'refused' && late.reason === 'EpochTooOld', inspect(late));
+  });
+
+  test('is seen to need setup until it has had it', async (context) => {
+    await using machine = await Machine.create();
+    machine.unpack(archive);
+    const host = await connect(context, machine);
+    assert.equal((await observe(host)).isOutdated, true);
+    await installThisVersion(machine);
+    assert.equal((await observe(await connect(context, machine))).isOutdated, undefined);
+  });
+
+  test('arms, renews and removes its lease', async (context) => {
+    await using machine = await Machine.create();
+    machine.unpack(archive);
+    const host = await connect(context, machine);
+    const expiry = async (): Promise<number> =>
+      Number(await machine.stage.get(`root/run/understudy/${installation.group}/lease`));
+    await until('an armed lease', async () => (await observe(host, 15)).lease?.state === 'armed');
+    const first = await expiry();
+    await until(
+      'a renewal',
+      async () => (await observe(host, 15)).lease?.state === 'armed' && (await expiry()) > first,
+    );
+    await until('no lease', async () => ((await observe(host, 0)).lease?.state ?? 'absent') === 'absent');
+  });
+
+  test('preserves a snapshot', async (context) => {
+    await using machine = await Machine.create();
+    machine.unpack(archive);
+    const host = await connect(context, machine);
+    await machine.stage.put('root/var/lib/redis/dump.rdb', 'newer data');
+    const copy = await host.copyAside({
+      path: '/var/lib/redis/dump.rdb',
+      epoch: 5,
+      replicationId: 'c3d4',
+      offset: 20,
+    });
+    assert.ok(copy.kind === 'done', inspect(copy));
+    const { path } =
+      copy.value !== 'underway'
+        ? copy.value
+        : await until(
+            'the snapshot',
+            async () => (await observe(host)).copies?.find(({ epoch }) => epoch === 5) ?? false,
+          );
+    assert.equal(await machine.stage.get(`root${path}`), 'newer data');
+  });
+
+  test('keeps more than three snapshots, and deletes the oldest when it is told to keep fewer', async (context) => {
+    await using machine = await Machine.create();
+    machine.unpack(archive);
+    const host = await connect(context, machine);
+    const path = '/var/lib/redis/dump.rdb';
+    await machine.stage.put(`root${path}`, 'newer data');
+    const folder = join(machine.stage.root, 'var/lib/understudy', installation.group, 'preserved');
+    const epochsAfter = async (epoch: number): Promise<number[]> => {
+      const copy = await host.copyAside({ path, epoch, replicationId: `id${epoch}`, offset: 20 });
+      assert.ok(copy.kind === 'done', inspect(copy));
+      await until('the end of the copy', async () => (await observe(host)).copying === undefined);
+      const names = await readdir(folder);
+      return names
+        .flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? [])
+        .map(Number)
+        .sort();
+    };
+    for (const epoch of [5, 6]) await epochsAfter(epoch);
+    assert.deepEqual(await epochsAfter(7), [4, 5, 6, 7]);
+  });
+
+  test('dismisses a snapshot', async (context) => {
+    await using machine = await Machine.create();
+    await assertDismisses(context, machine, machine.unpack(archive));
+  });
+});
+
 for (const release of releases)
-  describe(`a node installed by ${release}`, () => {
+  describe(`the files that ${release} has stored on a node`, () => {
     const archive = releaseFile(release, 'node.tar.gz');
 
-    test('starts and stops programs and Redis, and refuses an old epoch', async (context) => {
-      await using machine = await Machine.create();
-      machine.unpack(archive);
-      const host = await connect(context, machine);
-      assert.equal((await observe(host)).epoch, 4);
-      for (const stop of ['stopUnits', 'beginStop'] as const) {
-        assert.deepEqual(await host.startUnits(units, 5), done);
-        assert.equal((await observe(host)).units[0]?.state, 'running');
-        assert.deepEqual(await host[stop](units, 5), done);
-        assert.equal((await observe(host)).units[0]?.state, 'stopped');
-      }
-      for (const [order, state] of [
-        ['stopRedis', 'inactive'],
-        ['startRedis', 'active'],
-      ] as const) {
-        assert.deepEqual(await host.runCommand(order, 5), done);
-        assert.equal(await machine.stage.stateOf(redisUnit), state);
-      }
-      const late = await host.startUnits(units, 4);
-      assert.ok(late.kind === 'refused' && late.reason === 'EpochTooOld', inspect(late));
-    });
-
-    test('is seen to need setup until it has had it', async (context) => {
-      await using machine = await Machine.create();
-      machine.unpack(archive);
-      const host = await connect(context, machine);
-      assert.equal((await observe(host)).isOutdated, true);
-      await installThisVersion(machine);
-      assert.equal((await observe(await connect(context, machine))).isOutdated, undefined);
-    });
-
-    test('arms, renews and removes its lease', async (context) => {
-      await using machine = await Machine.create();
-      machine.unpack(archive);
-      const host = await connect(context, machine);
-      const expiry = async (): Promise<number> =>
-        Number(await machine.stage.get(`root/run/understudy/${installation.group}/lease`));
-      await until('an armed lease', async () => (await observe(host, 15)).lease?.state === 'armed');
-      const first = await expiry();
-      await until(
-        'a renewal',
-        async () => (await observe(host, 15)).lease?.state === 'armed' && (await expiry()) > first,
-      );
-      await until('no lease', async () => ((await observe(host, 0)).lease?.state ?? 'absent') === 'absent');
-    });
-
-    test('preserves a snapshot', async (context) => {
-      await using machine = await Machine.create();
-      machine.unpack(archive);
-      const host = await connect(context, machine);
-      await machine.stage.put('root/var/lib/redis/dump.rdb', 'newer data');
-      const copy = await host.copyAside({
-        path: '/var/lib/redis/dump.rdb',
-        epoch: 5,
-        replicationId: 'c3d4',
-        offset: 20,
-      });
-      assert.ok(copy.kind === 'done', inspect(copy));
-      const { path } =
-        copy.value !== 'underway'
-          ? copy.value
-          : await until(
-              'the snapshot',
-              async () => (await observe(host)).copies?.find(({ epoch }) => epoch === 5) ?? false,
-            );
-      assert.equal(await machine.stage.get(`root${path}`), 'newer data');
-    });
-
-    test('keeps more than three snapshots, and deletes the oldest when it is told to keep fewer', async (context) => {
-      await using machine = await Machine.create();
-      machine.unpack(archive);
-      const host = await connect(context, machine);
-      const path = '/var/lib/redis/dump.rdb';
-      await machine.stage.put(`root${path}`, 'newer data');
-      const folder = join(machine.stage.root, 'var/lib/understudy', installation.group, 'preserved');
-      const epochsAfter = async (epoch: number): Promise<number[]> => {
-        const copy = await host.copyAside({ path, epoch, replicationId: `id${epoch}`, offset: 20 });
-        assert.ok(copy.kind === 'done', inspect(copy));
-        await until('the end of the copy', async () => (await observe(host)).copying === undefined);
-        const names = await readdir(folder);
-        return names
-          .flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? [])
-          .map(Number)
-          .sort();
-      };
-      for (const epoch of [5, 6]) await epochsAfter(epoch);
-      assert.deepEqual(await epochsAfter(7), [4, 5, 6, 7]);
-    });
-
-    test('dismisses a snapshot, or says that node install must upgrade it first', async (context) => {
-      await using machine = await Machine.create();
-      const path = `/${machine.unpack(archive).find((file) => /epoch.*\.rdb$/.test(file))}`;
-      const snapshot = { node: 'a', path, bytes: 13, epoch: 4 };
-      const dismiss = async () => {
-        const nodes = [{ name: 'a', host: await connect(context, machine) }];
-        return dismissSnapshots({ status: { preserved: [snapshot] }, connect: async () => nodes }, [
-          keptId(snapshot),
-        ]);
-      };
-      if (withoutDismiss.includes(release)) {
-        const { failed } = await dismiss();
-        assert.match(failed[0]?.message ?? '', /too old .* run: understudy node install --node a$/);
-        assert.ok(existsSync(join(machine.stage.root, path)));
-        await installThisVersion(machine);
-      }
-      assert.deepEqual(await dismiss(), { dismissed: [keptId(snapshot)], failed: [] });
-      assert.ok(!existsSync(join(machine.stage.root, path)));
-    });
-
-    test('keeps its files, epoch, running program and snapshot when node install upgrades it', async (context) => {
+    test('are kept by node install, with the epoch, the running program and the snapshot', async (context) => {
       await using machine = await Machine.create();
       const paths = machine.unpack(archive);
       await machine.stage.unit('bot.service', 'active');
@@ -178,9 +182,10 @@ for (const release of releases)
       assert.deepEqual([view.epoch, view.units[0]?.state], [4, 'running']);
       const snapshot = paths.find((path) => /epoch.*\.rdb$|\.rdb.*epoch/.test(path));
       assert.equal(String(await buffer(host.readCopy(`/${snapshot}`))), 'diverged data');
+      await assertDismisses(context, machine, paths);
     });
 
-    test('has no installed path that a fresh installation lacks', async () => {
+    test('include no installed path that a fresh installation lacks', async () => {
       await using released = await Machine.create();
       await using fresh = await Machine.create();
       await installThisVersion(fresh);

@@ -1,4 +1,4 @@
-import { releases } from './releases.ts';
-import { isRecent, testStoredFiles } from './stored/stored-files.ts';
+import { latestRecording } from './releases.ts';
+import { testStoredFiles } from './stored/stored-files.ts';
 
-for (const release of releases) if (isRecent(release)) testStoredFiles(release);
+testStoredFiles(latestRecording);

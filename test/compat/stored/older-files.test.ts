@@ -1,4 +1,4 @@
-import { releases } from '../releases.ts';
-import { isRecent, testStoredFiles } from './stored-files.ts';
+import { latestRecording, releases } from '../releases.ts';
+import { testStoredFiles } from './stored-files.ts';
 
-for (const release of releases) if (!isRecent(release)) testStoredFiles(release);
+for (const release of releases) if (release !== latestRecording) testStoredFiles(release);

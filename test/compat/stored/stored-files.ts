@@ -8,7 +8,6 @@ import { repository } from '../../docs/reference/extract/source-tree.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { info } from '../../support/redis/info.ts';
 import { until } from '../../support/redis/until.ts';
-import { packagedReleases } from '../../support/releases.ts';
 import { Deployment } from '../deployment.ts';
 import { lostLeaves } from '../json-leaves.ts';
 import { releaseFile } from '../releases.ts';
@@ -59,10 +58,6 @@ async function resume(group: Deployment, stored: Status, node: 'a' | 'b'): Promi
   assert.deepEqual(await readSampleData(redis), sampleData);
   return status;
 }
-
-/** CI has time for the last two releases. The gate checks the others. */
-export const isRecent = (release: string): boolean =>
-  packagedReleases.slice(0, 2).some((commit) => commit.startsWith(release));
 
 export function testStoredFiles(release: string): void {
   describe(`files written by ${release}`, { concurrency: 2 }, () => {

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { releases } from '../../compat/releases.ts';
-import { packagedReleases } from '../../support/releases.ts';
 import { catalogue } from './catalogue.ts';
 import type { Way } from './scenario.ts';
 import { type Selection, select } from './selection.ts';
@@ -29,8 +27,8 @@ test('a case is reported under the name that was asked for', () => {
 });
 
 test('a series begins with the installation, and has the removal before the upgrade', () => {
-  const only = ['upgrade from c86ff7c', 'crash'];
-  assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[0]]);
+  const only = ['latest chart', 'crash'];
+  assert.deepEqual(names('helm', { only }), ['installation', 'every feature', 'crash', 'removal', only[0]]);
   assert.deepEqual(names('two-machines', { only }), ['installation', 'every feature', 'crash']);
 });
 
@@ -39,13 +37,13 @@ test("the gate's series begins with the upgrade, in place of a fresh installatio
   assert.equal(gate[0], 'upgraded installation');
   assert.ok(!gate.includes('installation') && !gate.includes('every feature'), gate.join());
   const only = ['upgraded installation', 'crash'];
-  assert.deepEqual(names('deb', { only }), only);
+  for (const way of ['deb', 'two-machines'] as const) assert.deepEqual(names(way, { only }), only);
   assert.ok(!names('deb', {}).includes('upgraded installation'));
 });
 
-test('the upgrade and downgrade of a release needs no installation, unless another case does', () => {
-  assert.deepEqual(names('deb', { only: ['latest release'] }), ['latest release']);
-  const only = ['crash', 'latest release'];
+test('a case that installs a release needs no installation, unless another case does', () => {
+  assert.deepEqual(names('deb', { only: ['AOF by upgrade'] }), ['AOF by upgrade']);
+  const only = ['crash', 'AOF by upgrade'];
   assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[1]]);
 });
 
@@ -61,13 +59,6 @@ test('a family is selected by its name, and CI plays none of the fences', () => 
     select('deb', { short: true }).filter(({ family }) => family),
     [],
   );
-});
-
-test('every release that test/compat has recorded is upgraded from, if it has a package', () => {
-  const withoutPackage = ['c86ff7c', 'c05b4ec'];
-  const known = [...packagedReleases, ...withoutPackage];
-  const missing = releases.filter((release) => !known.some((commit) => commit.startsWith(release)));
-  assert.deepEqual(missing, [], 'put it first in test/support/releases.ts');
 });
 
 test('a repetition installs once, and then plays four cases in each round', () => {

@@ -1,23 +1,20 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { Status } from '../../../../crd/status.ts';
 import { lanFailover } from '../../../../reconcilers/adopt/group-draft.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { repository } from '../../../support/repository.ts';
 import type { CommandResult } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { installManually } from '../../lab/manual-installation.ts';
 import { atReadersPace, blocksOf, guide, unattended } from '../../lab/page-blocks.ts';
 import { prepareController, shell } from '../../lab/shell.ts';
-import { buildPackage, releasedPackage, upload } from './debian-package.ts';
+import { buildPackage, releasedPackage, upgradeWith, upload, uploadPackage } from './debian-package.ts';
 import { type Features, type SpecFields, type Target, type TargetKind, withFields } from './target.ts';
 
 const controller = 'ct102';
 const groupFile = '/var/lib/understudy-controller/quantshift.yaml';
 const archive = '/root/understudy-controller.tgz';
-const upgradeCommand = 'apt install ./understudy_*_$(dpkg --print-architecture).deb';
 
 /** The Debian package on a third host, operated with the commands of the guides. */
 export class DebTarget implements Target {
@@ -125,62 +122,14 @@ export class DebTarget implements Target {
     assert.equal(await this.#on('ls /etc/understudy'), 'database-url\npage-token\nwebhook-url');
   }
 
-  async installRelease(checkout: string, { secrets, spec }: Features): Promise<void> {
-    await this.#replaceMachine();
-    await this.#on(
-      `umount /opt/understudy; mount --bind /opt/understudy/${relative(repository, checkout)} /opt/understudy`,
-    );
-    const dropIn = [
-      '[Service]',
-      ...Object.keys(secrets).map((name) => `LoadCredential=${name}:/etc/understudy/${name}`),
-      'ExecStart=',
-      'ExecStart=/opt/understudy/deploy/understudy run --file /var/lib/understudy-controller --http 0.0.0.0:8080 --sentinel 26379',
-    ];
-    await installManually(this.#lab, controller, async () => {
-      await this.#storeSecrets(secrets);
-      await this.editSpec(spec);
-      await this.#on(
-        `sed -i 's,/etc/understudy/,/run/credentials/understudy.service/,' ${groupFile}
-        mkdir /etc/systemd/system/understudy.service.d
-        cat >/etc/systemd/system/understudy.service.d/features.conf`,
-        `${dropIn.join('\n')}\n`,
-      );
-    });
-  }
-
-  async upgrade(): Promise<void> {
-    await this.#installPackage();
-    await this.#hideCheckout();
-    await this.#follow('two-hosts', 'Change the group');
-    assert.match(
-      await this.#on('readlink /proc/$(systemctl show -P MainPID understudy)/exe'),
-      /^\/usr\/lib\/understudy\//,
-    );
-  }
-
   async installReleasedPackage(checkout: string): Promise<void> {
     await this.#replaceMachine();
-    await this.#installPackage(checkout);
+    await this.#installPackage(releasedPackage(this.#lab, checkout));
     assert.match(await this.#follow('two-hosts', '2. '), /quantshift is protected/);
   }
 
   async upgradePackage(): Promise<void> {
-    const pid = (): Promise<string> => this.#on('systemctl show -P MainPID understudy');
-    const before = await pid();
-    assert.ok(guide('upgrading').includes(upgradeCommand), `docs/upgrading.md lacks: ${upgradeCommand}`);
-    await this.#uploadPackage(repository);
-    await this.#on(unattended(upgradeCommand));
-    assert.notEqual(await pid(), before, 'the package has not restarted the controller');
-  }
-
-  async downgradePackage(checkout: string, rewritesConfig: boolean): Promise<void> {
-    await this.#uploadPackage(checkout);
-    const [validate, stop, install, rewrite, ...rest] = ['upgrading', 'reference/older-releases'].flatMap(
-      (page) => blocksOf(guide(page), 'Downgrade'),
-    );
-    assert.ok(validate && stop && install && rewrite && rest.length === 0);
-    for (const { script } of [validate, stop, ...(rewritesConfig ? [rewrite] : []), install])
-      await this.#on(unattended(script));
+    await upgradeWith(this.#lab, controller, await this.#ownPackage());
   }
 
   log(): Promise<string> {
@@ -223,15 +172,8 @@ export class DebTarget implements Target {
     return this.#built;
   }
 
-  /** The guides name the package with a wildcard, so it has to be the only one. */
-  async #uploadPackage(checkout: string): Promise<void> {
-    const file = await (checkout === repository ? this.#ownPackage() : releasedPackage(this.#lab, checkout));
-    await this.#on('rm -f understudy_*.deb');
-    await upload(this.#lab, controller, file);
-  }
-
-  async #installPackage(checkout: string = repository): Promise<void> {
-    await this.#uploadPackage(checkout);
+  async #installPackage(file: Promise<string> = this.#ownPackage()): Promise<void> {
+    await uploadPackage(this.#lab, controller, await file);
     await this.#follow('two-hosts', '1. ');
   }
 }

@@ -4,6 +4,8 @@ import { basename, join } from 'node:path';
 import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { guide, unattended } from '../../lab/page-blocks.ts';
+import { shell } from '../../lab/shell.ts';
 import { releaseCheckout } from './release-checkout.ts';
 
 /** Builds the package of a checkout into the lab's folder, and returns its path. */
@@ -42,4 +44,21 @@ export async function packageOfCommit(lab: Lab, name: string): Promise<string> {
 /** Copies a file into root's home on that host. */
 export async function upload(lab: Lab, node: string, file: string): Promise<void> {
   await run(['sh', '-c', 'exec "$@" <"$0"', file, ...lab.sshArgv(node, [`cat >/root/${basename(file)}`])]);
+}
+
+/** The guides name the package with a wildcard, so it has to be the only one. */
+export async function uploadPackage(lab: Lab, node: string, file: string): Promise<void> {
+  await shell(lab, node, 'rm -f understudy_*.deb');
+  await upload(lab, node, file);
+}
+
+/** Installs the package over an earlier one, by the first command of the upgrade guide. */
+export async function upgradeWith(lab: Lab, node: string, file: string): Promise<void> {
+  const command = 'apt install ./understudy_*_$(dpkg --print-architecture).deb';
+  assert.ok(guide('upgrading').includes(command), `docs/upgrading.md lacks: ${command}`);
+  const pid = (): Promise<string> => shell(lab, node, 'systemctl show -P MainPID understudy');
+  const before = await pid();
+  await uploadPackage(lab, node, file);
+  await shell(lab, node, unattended(command));
+  assert.notEqual(await pid(), before, 'the package has not restarted the controller');
 }

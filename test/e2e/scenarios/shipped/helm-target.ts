@@ -39,7 +39,6 @@ class HelmTarget implements Target {
   readonly #folder: string;
   readonly #pod: Pod;
   readonly #env: NodeJS.ProcessEnv;
-  #isFromKustomize = false;
 
   constructor(lab: Lab, server: ApiServer, door: LoopbackDoor, folder: string) {
     this.#lab = lab;
@@ -172,31 +171,21 @@ class HelmTarget implements Target {
     assert.doesNotMatch(left, /understudy/);
   }
 
-  /** By its chart, or by kustomize if it has none. */
-  async installRelease(checkout: string, { spec }: Features): Promise<void> {
+  async installReleasedChart(checkout: string, { spec }: Features): Promise<void> {
     const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
     this.#pod.images.set(
       `${image}:${version}`,
       await buildImage(checkout, join(this.#folder, `image-${version}`)),
     );
-    const chart = join(checkout, 'deploy/helm/understudy');
-    this.#isFromKustomize = !existsSync(chart);
-    if (this.#isFromKustomize) {
-      await this.#run('kubectl', 'apply', '-k', join(checkout, 'deploy/kubernetes/overlays/cluster'));
-      await this.#server.established(crd);
-      await this.#pod.replace();
-    } else await this.#installChart(everyValue, chart);
+    await this.#installChart(everyValue, join(checkout, 'deploy/helm/understudy'));
     const primary = (await this.#lab.redis('ct100', 'ROLE')).startsWith('master') ? 'ct100' : 'ct101';
     await this.#createGroup({ ...spec, primary });
     await this.#installNodes([join(checkout, 'deploy/understudy'), '--group', group]);
     await this.editSpec({ paused: false });
   }
 
-  async upgrade(): Promise<void> {
-    // The overlay's namespace enforces a Pod Security level that forbids host ports.
-    const values = [...everyValue, '--set', 'restore.hostPort=0'];
-    const takeOver = [...values, '--take-ownership', '--force-conflicts'];
-    await this.#installChart(this.#isFromKustomize ? takeOver : everyValue);
+  async upgradeChart(): Promise<void> {
+    await this.#installChart(everyValue);
     await this.#installNodes();
   }
 

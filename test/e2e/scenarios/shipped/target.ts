@@ -64,16 +64,14 @@ export interface Target {
   rebuildController(): Promise<void>;
   /** Uninstalls as documented, from the nodes too. */
   remove(): Promise<void>;
-  /** After `remove`: installs the release in that folder (a checkout with dependencies) by its own guide. Either node may be primary. */
-  installRelease(checkout: string, features: Features): Promise<void>;
+  /** After `remove`: installs the chart of the release in that folder (a checkout with dependencies). Either node may be primary. */
+  installReleasedChart?(checkout: string, features: Features): Promise<void>;
   /** Upgrades that installation to the artifact, as documented. */
-  upgrade(): Promise<void>;
-  /** After `remove`: like `install`, with the package of the release in that folder. */
+  upgradeChart?(): Promise<void>;
+  /** Like `install`, with the package of the release in that folder. */
   installReleasedPackage?(checkout: string): Promise<void>;
-  /** Replaces that package with the artifact. The nodes keep their scripts until `updateNodes`. */
-  upgradePackage?(): Promise<void>;
-  /** Goes back to the package of the release in that folder, on the nodes too. `rewritesConfig` adds the guide's step for releases that rely on `redis.conf`. */
-  downgradePackage?(checkout: string, rewritesConfig: boolean): Promise<void>;
+  /** Replaces that package with the artifact, on the only machine or the named one. The nodes keep their scripts until `updateNodes`. */
+  upgradePackage?(machine?: string): Promise<void>;
   /** The controller's log. */
   log(): Promise<string>;
   /** Stops what the target has started outside the lab's hosts. */

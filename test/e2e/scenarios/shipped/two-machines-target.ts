@@ -11,7 +11,7 @@ import { controllerAddress, hypervisorNode } from '../../lab/lab-nodes.ts';
 import { atReadersPace, blocksOf, guide, unattended } from '../../lab/page-blocks.ts';
 import { shell } from '../../lab/shell.ts';
 import { nodeNames } from '../group-document.ts';
-import { buildPackage, upload } from './debian-package.ts';
+import { buildPackage, releasedPackage, upgradeWith, uploadPackage } from './debian-package.ts';
 import { stateTable } from './leadership.ts';
 import { type Features, type SpecFields, type Target, type TargetKind, withFields } from './target.ts';
 
@@ -50,8 +50,20 @@ class TwoMachines implements Target {
     return { file: `/etc/understudy/${name}` };
   }
 
-  async install(): Promise<void> {
-    await Promise.all(nodeNames.map((node) => this.prepareNode(node)));
+  install(): Promise<void> {
+    return this.#install(this.#ownPackage());
+  }
+
+  installReleasedPackage(checkout: string): Promise<void> {
+    return this.#install(releasedPackage(this.#lab, checkout));
+  }
+
+  async upgradePackage(node: string = assert.fail('name one of the two machines')): Promise<void> {
+    await upgradeWith(this.#lab, node, await this.#ownPackage());
+  }
+
+  async #install(file: Promise<string>): Promise<void> {
+    await Promise.all(nodeNames.map((node) => this.prepareNode(node, file)));
     await this.#onBoth(
       'umask 077; cat >/root/.ssh/id_ed25519',
       readFileSync(this.#lab.privateKeyFile, 'utf8'),
@@ -65,9 +77,8 @@ class TwoMachines implements Target {
     assert.match(await atReadersPace(this.#on('ct100', unattended(setUp.script))), /quantshift is protected/);
   }
 
-  async prepareNode(node: string): Promise<void> {
-    this.#package ??= buildPackage(this.#lab);
-    await upload(this.#lab, node, await this.#package);
+  async prepareNode(node: string, file: Promise<string> = this.#ownPackage()): Promise<void> {
+    await uploadPackage(this.#lab, node, await file);
     const [install] = blocksOf(guide('two-machines'), '2. ');
     assert.ok(install);
     await atReadersPace(this.#on(node, unattended(install.script)));
@@ -156,14 +167,6 @@ class TwoMachines implements Target {
     await this.#onBoth(`rm /etc/understudy/*\n${unattended(purge.script)}`);
   }
 
-  async installRelease(): Promise<void> {
-    throw new Error('no release has a database store');
-  }
-
-  upgrade(): Promise<void> {
-    return this.installRelease();
-  }
-
   async log(): Promise<string> {
     const logs = await Promise.all(
       nodeNames.map((node) => this.#lab.ssh(node, 'journalctl -o cat -u understudy -u understudy-secrets')),
@@ -173,6 +176,11 @@ class TwoMachines implements Target {
     );
     const timeOf = (line: string) => /"time":"(.*?)"/.exec(line)?.[1] ?? '';
     return lines.sort((one, other) => timeOf(one).localeCompare(timeOf(other))).join('\n');
+  }
+
+  #ownPackage(): Promise<string> {
+    this.#package ??= buildPackage(this.#lab);
+    return this.#package;
   }
 
   #next(): string {
