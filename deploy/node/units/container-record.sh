@@ -27,21 +27,24 @@ find_clients() { # PID...: $clients, those that are an engine's client
 
 # A stop ends the clients, so this comes before it. Returns 1 if there is no room for the record.
 note_clients() { # PID...
-  local pid clients name engine stat command project
+  local pid clients name engine stat command environment ids folder project
   find_clients "$@"
   for pid in $clients; do
     { read -r name <"$root/proc/$pid/comm" && read -r stat <"$root/proc/$pid/stat"; } || continue
+    environment=$(tr '\0' '\n' <"$root/proc/$pid/environ")
+    ids=$(ids_of "$pid")
+    folder=$(readlink "$root/proc/$pid/cwd" | tr ' ' '?')
+    # This comes last. A client that has exited meanwhile has no command, and its environment would lack the socket.
     command=$(tr '\0\n' '  ' <"$root/proc/$pid/cmdline")
     { [ -n "$command" ] && engine_of "$name"; } || continue
     open_record || return 1
-    project=$(tr '\0' '\n' <"$root/proc/$pid/environ" | sed -n 's/^COMPOSE_PROJECT_NAME=//p')
+    project=$(printf '%s\n' "$environment" | sed -n 's/^COMPOSE_PROJECT_NAME=//p')
     set -- ${stat##*) }
-    printf '#client %s %s %s\n' "${20}" "${project:--}" "$(readlink "$root/proc/$pid/cwd" | tr ' ' '?')/ $name ${command#* }" \
-      >>"$record/clients" || return 1
+    printf '#client %s %s %s\n' "${20}" "${project:--}" "$folder/ $name ${command#* }" >>"$record/clients" || return 1
     set -- ${command#* }
     # conmon has other options, and less of the environment.
     [ "$name" != conmon ] || { set -- && ! grep -qs '^podman' "$record/client"; } || continue
-    tr '\0' '\n' <"$root/proc/$pid/environ" | save_client "$engine" "$(ids_of "$pid")" "$@"
+    printf '%s\n' "$environment" | save_client "$engine" "$ids" "$@"
   done
   return 0
 } 2>/dev/null

@@ -24,7 +24,7 @@ engine_of() { # NAME
 
 # Writes the file `client`. The environment is on standard input, a variable to a line.
 save_client() { # ENGINE IDS ARGUMENT...
-  local call="$1" ids="$2"
+  local call="$1" ids="$2" draft
   shift 2
   # Of the options before the verb, these choose the engine.
   while [ $# -gt 1 ]; do
@@ -37,8 +37,9 @@ save_client() { # ENGINE IDS ARGUMENT...
     esac
     shift
   done
-  { printf '%s\n' "$call" "$ids" && { grep -E "$engine_variables" || :; }; } >"$record/client.new" &&
-    mv -f "$record/client.new" "$record/client"
+  # A stop and a probe may write at once.
+  draft=$(mktemp "$record/client.XXXXXX") || return 1
+  { printf '%s\n' "$call" "$ids" && { grep -E "$engine_variables" || :; }; } >"$draft" && mv -f "$draft" "$record/client"
 }
 ids_of() { # PID: prints "UID GID GROUPS"
   awk '/^[UG]id:/ { printf "%s ", $3 } /^Groups:/ { for (i = 2; i <= NF; i++) printf "%s%s", (i > 2 ? "," : ""), $i }' \
