@@ -29,7 +29,7 @@ export function resyncObstacle(
   const isDiskShort = source.syncsViaDisk === true && (freeBytes ?? Infinity) < source.usedMemoryBytes;
   if (source.diskFailing || isDiskShort) return 'primaryDisk';
   const stillRejects = integrity?.fault === 'RejectedWrites' && lacksCommands(data, source);
-  const stillEvicts = integrity?.evictedAs === 'replica' && data.evictsAsReplica === true;
+  const stillEvicts = integrity?.evictions?.state === 'asReplica' && data.evictsAsReplica === true;
   if (stillRejects || stillEvicts || (integrity?.resyncs ?? 0) >= maxResyncs) return 'causeRemains';
   const mayChangeRole = mayRunCommands(data, 'replicaof', 'client|pause');
   return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole ? 'notAllowed' : undefined;

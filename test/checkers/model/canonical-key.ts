@@ -188,7 +188,7 @@ class KeyWriter {
       this.#put(
         known?.integrity?.fault ?? '',
         known?.integrity?.errorReplies ?? -1,
-        known?.integrity?.link?.fullResyncs ?? -1,
+        known?.integrity?.fault === undefined ? -1 : (known.integrity.link?.fullResyncs ?? -1),
         known?.integrity?.resyncs ?? 0,
       );
     this.#put(memory.nodes[name]?.integrity?.resyncsTo === undefined ? 0 : 1);

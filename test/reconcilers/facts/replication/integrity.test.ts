@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { modulesIn } from '../../../../controller/adapters/redis/probe/info.ts';
+import type { Integrity } from '../../../../crd/status/integrity-status.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../../reconcilers/facts/observation.ts';
+import { integrityAfter, type KnownIntegrity } from '../../../../reconcilers/facts/replication/integrity.ts';
 import {
-  integrityAfter,
+  integrityFromRecord,
   integrityOnRecord,
-  type KnownIntegrity,
-} from '../../../../reconcilers/facts/replication/integrity.ts';
+} from '../../../../reconcilers/facts/replication/integrity-record.ts';
 import { settingsDifferences } from '../../../../reconcilers/report/settings-alike.ts';
 import { nodeStatuses } from '../../../../reconcilers/report/status-report.ts';
 import { groupOf, primaryView, replicaOf } from '../../group-of.ts';
@@ -159,7 +160,8 @@ test('the evictions of a primary neither change status nor count against it once
     return integrityOnRecord(known, undefined).integrity;
   };
   assert.deepEqual(asPrimary(5), asPrimary(9));
-  const asReplica = (before: KnownIntegrity | undefined, evictedKeys: number) => {
+  const asReplica = (integrity: Integrity | undefined, evictedKeys: number) => {
+    const before = integrityFromRecord({ ...(integrity && { integrity }) });
     const data = replicaOf('ct100', { runId: 'same', evictedKeys, evictsAsReplica: true });
     const known = integrityAfter(before, { data, source: primaryView(), isRecordedPrimary: false });
     return integrityOnRecord(known, undefined).integrity;
