@@ -1,3 +1,8 @@
+/**
+ * Keeps `status.primaryLastSeen`, the primary's last replication position. A power cut also wipes the controller's
+ * memory, and then only this field shows that the primary came back with less data, or that another node took over
+ * with less. Each pass computes it, but it justifies a write of its own only when it is due, and at exit.
+ */
 import type { Condition, LastSeen, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory } from '../facts/memory.ts';
@@ -8,29 +13,40 @@ import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
-/**
- * Returns `status.primaryLastSeen`, the primary's last replication position. A power cut also wipes the
- * controller's memory, and then only this field shows that the primary came back with less data, or that
- * another node took over with less.
- */
+type Group = Pick<GroupFacts, 'status' | 'memory' | 'nodes'>;
+
+/** Returns `status.primaryLastSeen` for this pass. `livePrimary` is the node that answers as the primary. */
 export function primaryObservation(
-  { status, memory, nodes }: Pick<GroupFacts, 'status' | 'memory' | 'nodes'>,
+  group: Group,
   livePrimary: string | undefined,
 ): Pick<Status, 'primaryLastSeen'> {
-  const { currentPrimary, primaryLastSeen: before } = status;
-  const isSettled = livePrimary !== undefined && livePrimary === currentPrimary;
+  const { currentPrimary, primaryLastSeen: stored } = group.status;
+  const latest = lastingPosition(group.memory, currentPrimary ?? '');
+  if (latest === undefined || !replacesStored(latest, group.status, livePrimary))
+    return stored === undefined ? {} : { primaryLastSeen: stored };
+  const previous = withReplicasOffset(stored, group.memory, currentPrimary);
+  return { primaryLastSeen: withSyncedOffset(latest, previous, hasSyncedReplica(group)) };
+}
+
+/**
+ * The position is updated while the recorded primary answers as a primary, and after its clean stop. After a failure,
+ * the last writes that were seen are recorded: the controller may be gone before the node is back without them.
+ */
+function replacesStored(latest: LastSeen, status: Status, livePrimary: string | undefined): boolean {
+  const { currentPrimary, primaryLastSeen: stored } = status;
   const stop = status.internal?.cleanStop;
-  const hasStopped = stop !== undefined && stop.replicationId === status.primaryReplicationId;
-  const latest = lastingPosition(memory, currentPrimary ?? '');
-  const hasNewWrites = before !== undefined && latest !== undefined && isShortOf(before, lastWriteOf(latest));
-  // Update the position while the recorded primary answers as a primary, and after its clean stop. After a failure,
-  // record the last writes that were seen: the controller may be gone before the node is back without them.
-  const seen = isSettled || hasStopped || hasNewWrites ? latest : undefined;
-  if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
-  const isSynced = stop?.isComplete === true || nodes.some(({ inSyncWith }) => inSyncWith === currentPrimary);
-  return {
-    primaryLastSeen: withSyncedOffset(seen, withReplicasOffset(before, memory, currentPrimary), isSynced),
-  };
+  const isAnswering = livePrimary !== undefined && livePrimary === currentPrimary;
+  const hasStoppedCleanly = stop !== undefined && stop.replicationId === status.primaryReplicationId;
+  return isAnswering || hasStoppedCleanly || (stored !== undefined && hasWritesSince(stored, latest));
+}
+
+const hasWritesSince = (stored: LastSeen, latest: LastSeen): boolean =>
+  isShortOf(stored, lastWriteOf(latest));
+
+/** Whether a replica is in sync with the primary, or had all its writes at its clean stop. */
+function hasSyncedReplica({ status, nodes }: Group): boolean {
+  if (status.internal?.cleanStop?.isComplete === true) return true;
+  return nodes.some(({ inSyncWith }) => inSyncWith === status.currentPrimary);
 }
 
 /**
@@ -53,31 +69,36 @@ function withReplicasOffset(
   primary = '',
 ): LastSeen | undefined {
   if (stored?.syncedOffset === undefined) return stored;
-  const offsets = Object.entries(memory.nodes).flatMap(([name, { run }]) =>
-    name !== primary && run?.position?.replicationId === stored.replicationId ? [run.position.offset] : [],
-  );
-  return { ...stored, syncedOffset: Math.max(stored.syncedOffset, ...offsets) };
+  const replicaOffsets = Object.entries(memory.nodes)
+    .filter(([name]) => name !== primary)
+    .flatMap(([, { run }]) => run?.position ?? [])
+    .filter(({ replicationId }) => replicationId === stored.replicationId)
+    .map(({ offset }) => offset);
+  return { ...stored, syncedOffset: Math.max(stored.syncedOffset, ...replicaOffsets) };
 }
 
 /** Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old value. */
-function withSyncedOffset(seen: LastSeen, before: LastSeen | undefined, isSynced: boolean): LastSeen {
-  const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
-  const syncedOffset = isSynced ? seen.offset : known;
-  return syncedOffset === undefined ? seen : { ...seen, syncedOffset };
+function withSyncedOffset(latest: LastSeen, stored: LastSeen | undefined, isSynced: boolean): LastSeen {
+  if (isSynced) return { ...latest, syncedOffset: latest.offset };
+  const syncedOffset = stored?.replicationId === latest.replicationId ? stored.syncedOffset : undefined;
+  return syncedOffset === undefined ? latest : { ...latest, syncedOffset };
 }
 
 /**
  * Returns the status to write when the controller exits, or undefined if the primary's stored position is up to date.
  */
 export function statusAtExit(status: Status, memory: Memory): Status | undefined {
-  const { currentPrimary = '', primaryLastSeen: known } = status;
-  const seen = lastingPosition(memory, currentPrimary);
-  if (seen === undefined || seen.replicationId !== known?.replicationId) return undefined;
-  const hasWrites = isShortOf(known, lastWriteOf(seen));
-  const hasGoneIdle = seen.idleFrom !== undefined && known.idleFrom === undefined && seen.keys !== 0;
-  if (!hasWrites && !hasGoneIdle && seen.keys === known.keys) return undefined;
+  const { currentPrimary = '', primaryLastSeen: stored } = status;
+  const latest = lastingPosition(memory, currentPrimary);
+  if (latest === undefined || latest.replicationId !== stored?.replicationId) return undefined;
+  if (!isOutdatedAtExit(stored, latest)) return undefined;
   const isSynced = Object.values(memory.nodes).some(({ inSyncSince }) => inSyncSince !== undefined);
-  return { ...status, primaryLastSeen: withSyncedOffset(seen, known, isSynced) };
+  return { ...status, primaryLastSeen: withSyncedOffset(latest, stored, isSynced) };
+}
+
+function isOutdatedAtExit(stored: LastSeen, latest: LastSeen): boolean {
+  const hasGoneIdle = latest.idleFrom !== undefined && stored.idleFrom === undefined && latest.keys !== 0;
+  return hasWritesSince(stored, latest) || hasGoneIdle || latest.keys !== stored.keys;
 }
 
 const minIntervalMs = 1_000;
@@ -88,21 +109,22 @@ const maxIntervalMs = 3_600_000;
  * after each rewrite of an AOF. A power cut is judged by these values.
  */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
-  const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
-  if (known === undefined || seen === undefined) return false;
-  const ageMs = instantOf(wall, seen.time) - instantOf(wall, known.time);
-  if (areSizesOutdated(known, seen, ageMs)) return true;
-  if (known.offset === seen.offset) return false;
-  const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
-  if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;
-  return ageMs >= intervalMs(known, synced, wall);
+  const stored = before.primaryLastSeen;
+  const latest = after.primaryLastSeen;
+  if (stored === undefined || latest === undefined) return false;
+  const ageMs = instantOf(wall, latest.time) - instantOf(wall, stored.time);
+  if (areSizesOutdated(stored, latest, ageMs)) return true;
+  if (stored.offset === latest.offset) return false;
+  const inSync = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
+  if (inSync?.status !== 'False' || inSync.reason !== Reason.NoReplica) return false;
+  return ageMs >= intervalMs(stored, inSync, wall);
 }
 
 /**
  * Returns the wait until the next status write. It equals how long the replicas had been missing when the
  * stored position was observed, so it doubles each time (1, 2, 4 s … 1 h) without keeping state.
  */
-function intervalMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
-  const noReplicaMs = instantOf(wall, known.time) - instantOf(wall, since);
+function intervalMs(stored: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
+  const noReplicaMs = instantOf(wall, stored.time) - instantOf(wall, since);
   return Math.min(maxIntervalMs, Math.max(minIntervalMs, noReplicaMs));
 }

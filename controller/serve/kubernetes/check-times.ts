@@ -8,9 +8,23 @@ import type { ControllerEvent } from '../../loop/pass/controller.ts';
 export const checkPeriodMs = 300_000;
 /** The pause (ms) after each refresh, so that many groups take turns. */
 export const refreshPauseMs = 100;
+/** The wait (ms) after a refresh that failed. */
 const retryMs = 30_000;
 
 type Store = Pick<KubernetesStore, 'lastCheckOf' | 'refreshCheck'>;
+type Decided = Extract<ControllerEvent, { kind: 'decided' }>;
+
+/** A refresh that the store does not show. */
+interface UnconfirmedRefresh {
+  /** `failed` also covers one that is in flight. `dropped`: the write succeeded, but an old CRD drops the field. */
+  readonly state: 'failed' | 'dropped';
+  readonly checkedAt: number;
+}
+
+const backoffMs: Readonly<Record<UnconfirmedRefresh['state'], number>> = {
+  failed: retryMs,
+  dropped: checkPeriodMs,
+};
 
 /**
  * Refreshes `status.lastCheckTime` of groups whose status does not change, one at a time, while this controller leads.
@@ -21,9 +35,9 @@ export class CheckTimes {
   readonly #onWritten: (() => void) | undefined;
   /** The groups that wait for their turn, each with the time of the pass that last confirmed its status. */
   readonly #waiting = new Map<string, number>();
-  /** Delays a group's next refresh after one that failed, or that left no trace because an old CRD drops the field. */
-  readonly #pauses = new Map<string, { readonly from: number; readonly ms: number }>();
-  #isBusy = false;
+  /** By group: the last refresh, if it delays the next one. */
+  readonly #unconfirmed = new Map<string, UnconfirmedRefresh>();
+  #isRefreshing = false;
 
   constructor(store: Store, leadership: Leadership, onWritten?: () => void) {
     this.#store = store;
@@ -32,45 +46,62 @@ export class CheckTimes {
   }
 
   note(event: ControllerEvent): void {
-    const { key } = event;
-    if (event.kind === 'decided') {
-      // Skip a group whose status is about to be written: it is not confirmed, and the two writes would conflict.
-      if (
-        this.#isDue(key) &&
-        !isWorthWriting(event.situation.status, event.decision.status, event.situation.wall)
-      )
-        this.#waiting.set(key, Date.now());
-      else this.#waiting.delete(key);
-      if (this.#waiting.size > 0 && !this.#isBusy) void this.#refreshAll();
-    } else if (event.kind === 'lost') this.#waiting.delete(key);
-    else if (event.kind === 'gone' || event.kind === 'retired') {
-      this.#waiting.delete(key);
-      this.#pauses.delete(key);
+    switch (event.kind) {
+      case 'decided':
+        this.#notePass(event);
+        break;
+      case 'lost':
+        this.#waiting.delete(event.key);
+        break;
+      case 'gone':
+      case 'retired':
+        this.#waiting.delete(event.key);
+        this.#unconfirmed.delete(event.key);
+        break;
     }
+  }
+
+  #notePass(pass: Decided): void {
+    const { key } = pass;
+    if (this.#isDue(key) && confirmsStatus(pass)) this.#waiting.set(key, Date.now());
+    else this.#waiting.delete(key);
+    if (this.#waiting.size > 0 && !this.#isRefreshing) void this.#refreshWaiting();
   }
 
   #isDue(key: string): boolean {
-    const pause = this.#pauses.get(key);
-    const isPaused = pause !== undefined && isWithin(pause.from, pause.ms);
-    return !isPaused && !isWithin(this.#store.lastCheckOf(key) ?? 0, checkPeriodMs);
+    const last = this.#unconfirmed.get(key);
+    if (last !== undefined && isWithin(last.checkedAt, backoffMs[last.state])) return false;
+    return !isWithin(this.#store.lastCheckOf(key) ?? 0, checkPeriodMs);
   }
 
-  async #refreshAll(): Promise<void> {
-    this.#isBusy = true;
+  /** Works through the queue, including the groups that join it meanwhile. */
+  async #refreshWaiting(): Promise<void> {
+    this.#isRefreshing = true;
     for (const [key, checkedAt] of this.#waiting) {
-      if (leaseRefusal(this.#leadership, writeMs) !== undefined) break;
+      const mayWrite = leaseRefusal(this.#leadership, writeMs) === undefined;
+      if (!mayWrite) break;
       this.#waiting.delete(key);
-      this.#pauses.set(key, { from: checkedAt, ms: retryMs });
-      const { kind } = await this.#store.refreshCheck(key, checkedAt);
-      if (kind === 'done') this.#onWritten?.();
-      if (this.#store.lastCheckOf(key) === checkedAt) this.#pauses.delete(key);
-      else if (kind === 'done' && this.#pauses.has(key))
-        this.#pauses.set(key, { from: checkedAt, ms: checkPeriodMs });
+      await this.#refresh(key, checkedAt);
       await new Promise((resolve) => setTimeout(resolve, refreshPauseMs).unref());
     }
-    this.#isBusy = false;
+    this.#isRefreshing = false;
+  }
+
+  async #refresh(key: string, checkedAt: number): Promise<void> {
+    this.#unconfirmed.set(key, { state: 'failed', checkedAt });
+    const outcome = await this.#store.refreshCheck(key, checkedAt);
+    const isWritten = outcome.kind === 'done';
+    if (isWritten) this.#onWritten?.();
+    const isStored = this.#store.lastCheckOf(key) === checkedAt;
+    const isGroupGone = !this.#unconfirmed.has(key);
+    if (isStored || isGroupGone) this.#unconfirmed.delete(key);
+    else if (isWritten) this.#unconfirmed.set(key, { state: 'dropped', checkedAt });
   }
 }
+
+/** A pass that is about to write status does not confirm the stored one, and a refresh would conflict with its write. */
+const confirmsStatus = ({ situation, decision }: Decided): boolean =>
+  !isWorthWriting(situation.status, decision.status, situation.wall);
 
 /**
  * Whether `time` is within `ms` of now, either way: a clock may have been set back, and another leader's may be ahead.

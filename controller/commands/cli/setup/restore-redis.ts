@@ -8,6 +8,7 @@ import { usingGroup } from '../../access/open-group.ts';
 import { usingNodes } from '../../operations/connect-nodes.ts';
 import type { SetupRecord } from './setup-record.ts';
 
+type Settings = Record<string, string>;
 type SettingsByNode = SetupRecord['settings'];
 
 interface Restored {
@@ -17,15 +18,18 @@ interface Restored {
   readonly warnings: string[];
 }
 
-/** Undoes the stopped controller's CONFIG SETs, for teardown. `atSetup` has the original values that setup recorded. */
+/**
+ * Undoes the stopped controller's CONFIG SETs, for teardown. A setting's original value is the one that it had before
+ * the controller changed it. Status records these values, and `atSetup` has those that setup recorded.
+ */
 export function restoreRedis(choice: GroupChoice, atSetup: SettingsByNode): Promise<Restored> {
   return usingGroup(choice, async (access) => {
-    const status = withSetupValues((await access.record()).status, atSetup);
+    const record = await access.record();
+    const status = withOriginalsFromSetup(record.status, atSetup);
     return usingNodes(access, async (connected) => {
       const nodes = new Map(connected.map((node) => [node.name, node]));
       const group = await probeForRelease({ group: access.group, nodes, status }, Date.now());
-      const originals = { ...atSetup };
-      for (const node of group.nodes) originals[node.name] = originalsToReset(group, node, status);
+      const originals = originalsForUninstaller(group, status, atSetup);
       const warnings = await restoreSettings(group, nodes, 'released');
       return { originals, warnings };
     });
@@ -33,21 +37,38 @@ export function restoreRedis(choice: GroupChoice, atSetup: SettingsByNode): Prom
 }
 
 /** Fills in the original values that status lacks. Where both have a value, that of status wins. */
-function withSetupValues(recorded: Status, atSetup: SettingsByNode): Status {
+function withOriginalsFromSetup(recorded: Status, atSetup: SettingsByNode): Status {
   let status = recorded;
-  for (const [node, values] of Object.entries(atSetup))
-    status = withEarlier(status, node, { ...values, ...earlierSettingsOn(status, node) });
+  for (const [node, fromSetup] of Object.entries(atSetup)) {
+    const fromStatus = earlierSettingsOn(status, node);
+    status = withEarlier(status, node, { ...fromSetup, ...fromStatus });
+  }
   return status;
 }
 
+/** A node that has left the group is not probed, so it keeps the values that setup recorded. */
+function originalsForUninstaller(group: GroupFacts, status: Status, atSetup: SettingsByNode): SettingsByNode {
+  const byNode = { ...atSetup };
+  for (const node of group.nodes) {
+    const originals = earlierSettingsOn(status, node.name) ?? {};
+    byNode[node.name] = withoutUserChanges(originals, settingsAfterRestore(group, node));
+  }
+  return byNode;
+}
+
+/** The settings that the node's Redis will have once ours are undone. */
+function settingsAfterRestore(group: GroupFacts, node: NodeFacts): Partial<Settings> {
+  return { ...node.data?.config, ...restoredSettings(group, node, 'released') };
+}
+
 /**
- * Returns a node's original values, except for settings that keep another value after the restore. The user
- * may have changed such a setting since, and the uninstaller must not undo that.
+ * Leaves out each setting that keeps another value than its original after the restore. The user may have changed it
+ * since, and the uninstaller must not undo that.
  */
-function originalsToReset(group: GroupFacts, node: NodeFacts, status: Status): Record<string, string> {
-  const afterRestore = { ...node.data?.config, ...restoredSettings(group, node, 'released') };
-  const originals = Object.entries(earlierSettingsOn(status, node.name) ?? {});
-  return Object.fromEntries(
-    originals.filter(([name, original]) => (afterRestore[name] ?? original) === original),
-  );
+function withoutUserChanges(originals: Settings, afterRestore: Partial<Settings>): Settings {
+  const unchanged = Object.entries(originals).filter(([name, original]) => {
+    const value = afterRestore[name];
+    return value === undefined || value === original;
+  });
+  return Object.fromEntries(unchanged);
 }
