@@ -8,6 +8,7 @@ import {
   forceAnnotation,
   holdAnnotation,
   keysRestoredAnnotation,
+  pauseAnnotation,
   retryLoginsAnnotation,
   servicesAnnotation,
 } from '../../../crd/annotations.ts';
@@ -188,6 +189,14 @@ const annotations: readonly FieldPlan[] = [
       ['c until soon', /must list nodes/],
       ['z', /none of the nodes/],
     ],
+  ),
+  annotation(
+    pauseAnnotation,
+    [
+      ['since long ago', () => '2020-01-01T00:00:00Z'],
+      ['none', () => ''],
+    ],
+    [['yes', /must be a time/]],
   ),
   annotation(
     endFormerAnnotation,
