@@ -118,7 +118,7 @@ function whatItLacks({ name, integrity }: NodeFacts): Wording {
       fact: `${name} rejected writes from its primary, so it lacks data.`,
       why: 'The log of its Redis names the commands; check its modules, version and rename-command.',
     };
-  if (integrity?.evictedAs !== 'replica')
+  if (integrity?.evictions?.state !== 'asReplica')
     return {
       fact: `${name} has fewer keys than its primary at the same replication offset, so it lacks data.`,
     };

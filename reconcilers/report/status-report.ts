@@ -22,7 +22,7 @@ import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
 import { keepsCrashing } from '../facts/programs/unit-failures.ts';
 import { repairsOnRecord } from '../facts/repairs.ts';
 import { groupIdOnRecord } from '../facts/replication/group-id.ts';
-import { integrityOnRecord } from '../facts/replication/integrity.ts';
+import { integrityOnRecord } from '../facts/replication/integrity-record.ts';
 import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { replicationAddresses } from '../facts/replication/replication-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
