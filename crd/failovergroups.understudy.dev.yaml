@@ -2475,6 +2475,25 @@ spec:
                         time:
                           description: Timestamp (RFC 3339, UTC)
                           type: string
+                    lastReplicated:
+                      description: The latest probed position of the old primary that the new one has reached
+                      type: object
+                      required:
+                        - replicationId
+                        - offset
+                        - time
+                      properties:
+                        replicationId:
+                          description: Its replication ID
+                          type: string
+                        offset:
+                          description: Its replication offset
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        time:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
                     unreplicatedSeconds:
                       description: How long the old primary may have accepted further writes that the new one did not receive
                       type: number
@@ -4841,6 +4860,16 @@ spec:
                       description: Former name of unreplicatedSeconds, which is only read
                       type: number
                       minimum: 0
+                    lossWindow:
+                      description: The span in which a failover may have lost writes, by the clock of the controller
+                      type: object
+                      properties:
+                        startTime:
+                          description: The new primary has every write that was acknowledged earlier. Absent if no probe proves that
+                          type: string
+                        endTime:
+                          description: The old primary acknowledged no write later. Absent while it may still accept writes
+                          type: string
                     lostBytes:
                       description: Bytes of the replication stream that the new primary is known to lack
                       type: integer
@@ -5087,6 +5116,16 @@ spec:
                         description: Former name of unreplicatedSeconds, which is only read
                         type: number
                         minimum: 0
+                      lossWindow:
+                        description: The span in which a failover may have lost writes, by the clock of the controller
+                        type: object
+                        properties:
+                          startTime:
+                            description: The new primary has every write that was acknowledged earlier. Absent if no probe proves that
+                            type: string
+                          endTime:
+                            description: The old primary acknowledged no write later. Absent while it may still accept writes
+                            type: string
                       lostBytes:
                         description: Bytes of the replication stream that the new primary is known to lack
                         type: integer

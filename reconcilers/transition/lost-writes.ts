@@ -11,6 +11,7 @@ import { branchOf, type History, type Server } from '../lineage/history.ts';
 import { lossOf, mayHaveCaughtUp, verdictOn } from '../lineage/verdict.ts';
 import { type Change, isPlanned } from './change.ts';
 import { totalUnreplicated } from './loss-bound.ts';
+import { lossWindowOf, withWindowEnd } from './loss-window.ts';
 
 type Loss = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
 type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
@@ -82,7 +83,13 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
     // Report that 0 only if `unreplicatedSeconds` says how many seconds of writes may be missing besides.
     const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
     const loss = knownLoss(group, { ...open, lastSeen: probe });
-    return { ...seen, ...totalUnreplicated(group, open), ...loss, lostBytesKnown: true };
+    return {
+      ...seen,
+      ...totalUnreplicated(group, open),
+      ...lossWindowOf(group, open),
+      ...loss,
+      lostBytesKnown: true,
+    };
   }
   // A handover loses nothing, but its new primary may have restarted with older data since.
   const verdict = lastSeen && primary && verdictOn(ledgerOf(group), primary, lastSeen);
@@ -96,8 +103,18 @@ function branchPoint({ startTime: time }: Transition, successor: History | undef
   return replicationId === undefined ? undefined : { replicationId, offset, time };
 }
 
-/** Counts the loss of a failover again when the old primary is back. Call this before that node is demoted. */
+/** Updates the loss of the last failover with what its old primary shows. Call this before that node is demoted. */
 export function recountLosses(group: GroupFacts): Status {
+  const status = withRecountedBytes(group);
+  const { lastTransition: last, history = [] } = status;
+  if (last?.lossWindow === undefined || status.transition !== undefined) return status;
+  const lossWindow = withWindowEnd(group, last.lossWindow, nodeOf(group, last.from ?? ''));
+  if (lossWindow.endTime === last.lossWindow.endTime) return status;
+  const record = { ...last, lossWindow };
+  return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
+}
+
+function withRecountedBytes(group: GroupFacts): Status {
   const { status } = group;
   const { transition: open, lastTransition: last, history = [] } = status;
   // A finished failover is recounted only while its epoch is the current one, apart from a raise by a

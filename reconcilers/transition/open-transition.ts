@@ -10,6 +10,7 @@ import { stamp } from '../facts/time/wall-clock.ts';
 import { hasNoPosition, hasOnlyItsDisk } from '../lineage/history.ts';
 import type { Change } from './change.ts';
 import { unreplicatedSeconds } from './loss-bound.ts';
+import { lastReplicated } from './loss-window.ts';
 import { lossAtOpening } from './lost-writes.ts';
 import { latestObservation, withoutNodeFields } from './progress.ts';
 
@@ -70,6 +71,7 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
     startTime: open?.kind === change.kind ? open.startTime : stamp(wall, now),
     ...(lastSeen === undefined ? {} : { lastSeen }),
     ...(unreplicated === undefined ? {} : { unreplicatedSeconds: unreplicated }),
+    ...lastReplicated(group, change),
     ...lossAtOpening(group, change, lastSeen),
     ...(differences.length > 0 && { userDifferences: differences }),
     ...asRestart(group, change),

@@ -122,6 +122,7 @@ test('the time after the last probe is not worded as the size of a counted loss'
     unreplicatedSeconds: 0.8,
   };
   assert.deepEqual(describeChange({ kind: 'Failover', ...change, ...loss }).losses, [
-    'at least 1,562,929 bytes of writes lost, plus any that the old primary accepted in its last 0.8 s',
+    'at least 1,562,929 bytes of writes lost',
+    "the old primary's last 0.8 s of writes may be missing too",
   ]);
 });
