@@ -15,6 +15,7 @@ import { integritySchema, serverSchema } from './status/integrity-status.ts';
 import { internalSchema } from './status/internal-status.ts';
 import { keyCollapseSchema } from './status/key-collapse-status.ts';
 import { lastSeenSchema, lineageSchema } from './status/lineage-status.ts';
+import { lastReplicatedSchema, lossWindowSchema } from './status/loss-window-status.ts';
 import { noticesSchema } from './status/notice-status.ts';
 import { outageSchema } from './status/outage-status.ts';
 import { powerFenceSchema } from './status/power-fence-status.ts';
@@ -67,6 +68,7 @@ const transitionSchema = z
     cause,
     startTime: time,
     lastSeen: lastSeenSchema.optional(),
+    lastReplicated: lastReplicatedSchema.optional(),
     unreplicatedSeconds,
     lostBytes: bytes
       .optional()
@@ -99,6 +101,7 @@ const transitionRecordSchema = z.strictObject({
   outage: outageSchema.optional().describe('The whole outage of which this change was a part'),
   lastSeen: lastSeenSchema.optional(),
   unreplicatedSeconds,
+  lossWindow: lossWindowSchema.optional(),
   lostBytes: bytes
     .optional()
     .describe('Bytes of the replication stream that the new primary is known to lack'),

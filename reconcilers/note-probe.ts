@@ -27,6 +27,7 @@ import { hasLooped, runAfter, runWhileKeptDown, type UnitRun } from './facts/pro
 import { lastCopyNow } from './facts/replication/kept-copies.ts';
 import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterProbe } from './facts/replication/preserving.ts';
+import { primaryMarksNow } from './facts/replication/primary-marks.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { savedPositionNow } from './facts/replication/saved-position.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
@@ -164,6 +165,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     warmUps: isStoppedByRollout(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
     confirmed: confirmedNow(group, node),
+    primaryMarks: primaryMarksNow(group, node),
     savedPosition: savedPositionNow(group, node),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
     outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,

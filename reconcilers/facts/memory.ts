@@ -129,6 +129,11 @@ export interface SavedPosition {
 /** The position up to which a replica may have confirmed writes. `any`: it replicated at its primary's last probe. */
 export type Confirmed = Pick<History, 'replicationId' | 'offset'> | 'any';
 
+/** Every write that the primary had acknowledged by `at` (ms) lies at or before this position. */
+export interface PrimaryMark extends Pick<History, 'replicationId' | 'offset'> {
+  readonly at: number;
+}
+
 /** A change on a node that the controller did not make. `name` is the unit or the setting. */
 export interface ManualChange {
   readonly kind: 'stop' | 'start' | 'promote' | 'set';
@@ -259,6 +264,7 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly heard?: { readonly of: string; readonly at: number } | undefined;
   readonly integrity?: KnownIntegrity | undefined;
   readonly confirmed?: Confirmed | undefined;
+  readonly primaryMarks?: readonly PrimaryMark[] | undefined;
   readonly savedPosition?: SavedPosition | undefined;
   readonly inSyncSince?: number | undefined;
   /** Since when (ms) it has been out of sync with a primary that answers. */

@@ -5,9 +5,11 @@
 import { forCount } from '../../crd/plural.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Severity } from '../../crd/status/finding-status.ts';
+import type { LossWindow } from '../../crd/status/loss-window-status.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
@@ -293,8 +295,11 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
 export function lossTexts(record: TransitionRecord): string[] {
   const { kind, lostBytes, disconnectedSubscribers: subscribers, preserved, preservedBytes } = record;
   const lines: string[] = [];
-  if (lostBytes !== undefined) lines.push(lostText(record));
-  else if (kind === 'Failover')
+  const missing = missingText(record);
+  // A count of 0 is no reassurance while writes may be missing.
+  if (lostBytes !== undefined && (lostBytes > 0 || missing === undefined)) lines.push(lostText(record));
+  if (missing !== undefined) lines.push(missing);
+  if (lostBytes === undefined && kind === 'Failover')
     lines.push(
       'it is not known how many writes were lost: no controller saw what the old primary wrote last',
     );
@@ -312,19 +317,40 @@ const countText = (count: number, noun: string): string =>
  * Describes the loss as exact or as a lower bound. An inexact failover count without `lostBytesKnown` is an estimate.
  */
 function lostText(record: TransitionRecord): string {
-  const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
+  const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys } = record;
   const bytes = `${countText(lostBytes, 'byte')} of writes`;
   if (lostKeys !== undefined) return `about ${countText(lostKeys, 'key')} lost (at least ${bytes})`;
   const nothing = record.disconnectedSubscribers === undefined ? 'nothing lost' : 'no writes lost';
   if (lostBytesExact !== false) return lostBytes === 0 ? nothing : `${bytes} lost`;
-  const known = lostBytes === 0 ? 'nothing known to be lost' : `at least ${bytes} lost`;
-  if (kind !== 'Failover') return known;
-  if (lostBytesKnown !== true) return lostBytes === 0 ? known : `up to about ${bytes} may be lost (estimate)`;
-  if (unreplicatedSeconds === 0) return known;
-  // A bare duration beside a count would be taken for the size of the whole loss.
-  if (lostBytes > 0)
-    return `${known}, plus any that the old primary accepted ${unreplicatedSeconds === undefined ? 'after its last probe' : `in its last ${unreplicatedSeconds} s`}`;
-  const last =
-    unreplicatedSeconds === undefined ? 'the last writes' : `up to ${unreplicatedSeconds} s of writes`;
-  return `${known} (${last} may be missing)`;
+  if (lostBytes === 0) return 'nothing known to be lost';
+  const isEstimate = kind === 'Failover' && lostBytesKnown !== true;
+  return isEstimate ? `up to about ${bytes} may be lost (estimate)` : `at least ${bytes} lost`;
+}
+
+/** A window that exceeds `unreplicatedSeconds` by this much (s) is mostly time that no probe covered. */
+const wideWindowSeconds = 60;
+
+/** Says which writes of a failover may be missing. undefined: none can be, or the record does not tell. */
+function missingText(record: TransitionRecord): string | undefined {
+  const { kind, lostBytes, lostBytesExact, lostBytesKnown, unreplicatedSeconds, lossWindow } = record;
+  const hasUncounted = lostBytesExact !== true && unreplicatedSeconds !== 0;
+  if (kind !== 'Failover' || (lostBytes === 0 && !hasUncounted)) return undefined;
+  const last = unreplicatedSeconds === undefined ? 'last writes' : `last ${unreplicatedSeconds} s of writes`;
+  if (lossWindow === undefined)
+    return hasUncounted && lostBytesKnown && lostBytes !== undefined
+      ? `the old primary's ${last} may be missing${lostBytes === 0 ? '' : ' too'}`
+      : undefined;
+  const { startTime, endTime = record.completionTime } = lossWindow;
+  const seconds = startTime === undefined ? Number.POSITIVE_INFINITY : secondsBetween(startTime, endTime);
+  const isWide = lostBytes === 0 && seconds > (unreplicatedSeconds ?? seconds) + wideWindowSeconds;
+  return `${windowText(lossWindow)}${isWide ? `, probably only the old primary's ${last}` : ''}`;
+}
+
+/** Both times are rounded outwards. */
+function windowText({ startTime, endTime }: LossWindow): string {
+  const start = startTime && formatTime(startTime);
+  const end = endTime && formatTime(wholeSecond(Date.parse(endTime)));
+  if (end === undefined)
+    return `writes that the old primary has acknowledged${start ? ` since ${start}` : ''} may be missing`;
+  return `writes acknowledged ${start ? `between ${start} and` : 'before'} ${end} may be missing`;
 }

@@ -253,6 +253,7 @@ const refreshedMemory: Tolerance = new Map([
     'heard',
     'cpu',
     'reception',
+    'primaryMarks',
     'run',
     'keyCounts',
     'setbacks',
