@@ -45,17 +45,18 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
   const { snapshot } = node;
   if (snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
-  // List in parallel with the upload, as stopped programs may be waiting. An unreadable manifest must not
-  // prevent a backup.
-  const earlierBackups = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
   const copied = await withNewId(store, node.name, async ({ id, at }) => {
+    // List in parallel with the upload, as stopped programs may be waiting. An unreadable manifest must not
+    // prevent a backup.
+    const earlierBackups = backupsIn(store).catch(() => []);
     say?.(`copying the data of ${node.name} to ${store.place}`);
     const stream = await snapshot(undefined, signal);
     const { replicationId, offset } = stream;
-    return { id, at, replicationId, offset, ...(await upload(store, filesOf({ id, format }).data, stream)) };
+    const uploaded = await upload(store, filesOf({ id, format }).data, stream);
+    return { id, at, earlierBackups, replicationId, offset, ...uploaded };
   });
-  const { id, at, replicationId, offset, summary, bytes, sha256 } = copied;
+  const { id, at, earlierBackups, replicationId, offset, summary, bytes, sha256 } = copied;
   const memoryBytes = view.usedMemoryBytes;
   // The programs are stopped for a one-part backup before a restore, so its verification skips the test load.
   const isUrgent = before !== undefined && !isFirstPart;
