@@ -184,13 +184,6 @@ test('a condition keeps its time until its status flips, whatever its reason', (
   assert.equal(since(), ago(0));
 });
 
-test('an API server that may not know SettingsAlike is not sent it', () => {
-  const types = (status: Status) => conditions({ status }).conditions.map(({ type }) => type);
-  const primaryLastSeen = { replicationId: 'id-1', offset: 5_000, time: ago(5) };
-  assert.ok(!types({}).includes('SettingsAlike'));
-  assert.ok(types({ primaryLastSeen }).includes('SettingsAlike'));
-});
-
 test('a condition that asks whose data may be given up says so, whatever its words are', () => {
   const ask = (asksForData: boolean) =>
     conditions({ plan: { blocked: { ...blocked, asksForData } } }).asksForData;

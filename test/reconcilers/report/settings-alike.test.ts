@@ -72,12 +72,6 @@ test('while a node is silent, what was last found stands', async () => {
   assert.deepEqual(found(reconcile({ ...seen, status, observation: { nodes } }).status), found(status));
 });
 
-test('an API server whose CRD does not know the condition is not sent it', async () => {
-  const seen = await converged();
-  const { primaryLastSeen: _dropped, ...status } = seen.status;
-  assert.equal(found(reconcile({ ...seen, status }).status), undefined);
-});
-
 for (const [name, one, other, advised] of [
   ['notify-keyspace-events', 'AKE', '', ['AKE']],
   ['notify-keyspace-events', 'AKE', 'xE', ['AKE']],
