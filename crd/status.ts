@@ -143,7 +143,7 @@ const leaseSchema = z
     killAfterSeconds: seconds
       .optional()
       .describe(
-        'How long after the lease has expired the units are killed. Absent: an older node script, which may take longer',
+        'How long after the lease has expired the units are killed. Absent: the node script is not supported, so the lease proves nothing',
       ),
     closing: leaseClosingSchema.optional(),
     findsNoRedis: flag(

@@ -140,9 +140,8 @@ const withoutAof = ({ aofBytes: _unsaved, ...view }: PrimaryView): PrimaryView =
  */
 export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memory): boolean {
   const { host } = node;
-  return (
-    host.state === 'answers' && host.lease?.wakesFence === true && closingOf(node, access) !== 'impossible'
-  );
+  if (host.state !== 'answers' || host.isUnsupported === true) return false;
+  return host.lease?.wakesFence === true && closingOf(node, access) !== 'impossible';
 }
 
 /** Whether the watchdog would activate a dormant write fence if the node were cut off. */

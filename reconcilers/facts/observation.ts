@@ -313,23 +313,19 @@ export interface LeaseView {
    */
   readonly state: 'armed' | 'carryingOn' | 'expired' | 'absent';
   /**
-   * After the lease has expired, Redis refuses all writes, even if a replica outside the group acknowledges
-   * them. Older scripts only set the write fence, and then such a replica keeps writes going.
+   * The script that the watchdog runs. unsupported: its lease proves nothing. unknown: it may be another than the one
+   * that answered, until the controller has restarted the watchdog. Absent: a supported one.
    */
-  readonly refusesAll?: boolean;
+  readonly script?: 'unsupported' | 'unknown';
   /** Whether the long lease of a primary without a standby is in force. Absent: the node script accepts none. */
   readonly isLong?: boolean;
-  /**
-   * The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound.
-   */
+  /** The watchdog kills the units so long (s) after the end of the lease. Absent: its options are just changing. */
   readonly killAfterSeconds?: number;
   /** The watchdog has a connection to Redis, over which it can activate the write fence (`min-replicas-max-lag`). */
   readonly wakesFence?: boolean;
   /** That connection shows a primary at maxclients that refuses writes, and has no replica. */
   readonly isStranded?: boolean;
-  /**
-   * The watchdog stops a primary that it cannot make refuse writes. Absent: an older script, which leaves it writable.
-   */
+  /** The watchdog stops a primary that it cannot make refuse writes. */
   readonly stopsRedis?: boolean;
   /** The server on Redis's port is not known to be that of Redis's unit, so the watchdog leaves it alone. */
   readonly findsNoRedis?: boolean;
@@ -388,6 +384,8 @@ export type HostView =
       readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
+      /** That version is not supported either, so the controller starts no watchdog there, and relies on none. */
+      readonly isUnsupported?: true;
       /** The role of its Redis at the next start, and since which epoch. Absent: this host cannot be given a role. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** The host's log of Redis's starts, stops and promotions. Absent: it keeps none. */

@@ -32,6 +32,7 @@ import {
   killAfterSecondsOf,
   leaseExtensionMs,
   leaseTimes,
+  provenLease,
   type Watchdog,
 } from './watchdog-times.ts';
 
@@ -109,8 +110,8 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   const isStopping =
     node.isLeaving || (hasWatchdog(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
   if (!isIdle || !isStopping) return host.lease;
-  // A shutdown stops the watchdog of an older node script first. A standby that goes down without programs
-  // counts as expired: only a controller that has probed it again starts a program there.
+  // No watchdog is started during a shutdown. A standby that goes down without programs counts as expired:
+  // only a controller that has probed it again starts a program there.
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
@@ -146,6 +147,18 @@ export function hasWatchdog({ recorded }: NodeFacts): boolean {
   return recorded?.lease !== undefined && recorded.lease.state !== 'absent';
 }
 
+/** Whether that watchdog's lease can be a proof. Only for such a one does status say when it kills the programs. */
+export const hasProvenLease = (node: NodeFacts): boolean => provenLease(node.recorded) !== undefined;
+
+/**
+ * Returns `lease.killAfterSeconds` for status. undefined: the watchdog may be that of an unsupported script.
+ */
+export function killAfterSecondsOnRecord(node: NodeFacts, lease: LeaseView): number | undefined {
+  if (lease.state === 'absent' || lease.script === 'unsupported') return undefined;
+  if (lease.script === 'unknown' && !hasProvenLease(node)) return undefined;
+  return lease.killAfterSeconds ?? leaseTimes.stopDeadlineMs / 1000;
+}
+
 /** True if Redis has restarted while its host was unreachable. A host that answers reports its watchdog itself. */
 export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
@@ -179,12 +192,11 @@ export function lastRenewalNow(group: GroupFacts, { name, memory }: NodeFacts): 
 
 /** The options to assume for an unreachable watchdog: those in status or of the last renewal, whichever are longer. */
 function watchdogOf(node: NodeFacts): Watchdog {
-  const { recorded } = node;
   const { lastRenewal } = node.memory;
-  const { seconds = 0, killAfterSeconds } = recorded?.lease ?? {};
+  const { seconds = 0, killAfterSeconds = 0 } = provenLease(node.recorded) ?? {};
   return {
     seconds: Math.max(seconds, lastRenewal?.seconds ?? 0),
-    killAfterSeconds: killAfterSeconds && Math.max(killAfterSeconds, lastRenewal?.killAfterSeconds ?? 0),
+    killAfterSeconds: Math.max(killAfterSeconds, lastRenewal?.killAfterSeconds ?? 0),
     closing: closingOf(node),
   };
 }
@@ -195,8 +207,7 @@ function extendedUntil(node: NodeFacts, heardAt: number): number {
   const { hostHeardAt, leaseSent } = node.memory;
   // Extensions may be longer after the renewal has run out, so assume its earliest end: 0 if we know of no renewal.
   const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
-  const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
-  return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + slackMs;
+  return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + leaseTimes.slackMs;
 }
 
 /** The last time (ms) that a replica may have heard the node: it acknowledged writes, or its own offset advanced. */
@@ -204,19 +215,13 @@ const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
 /**
- * When (ms) the last renewal has certainly expired. undefined: no watchdog ran, or the host reports its lease itself.
+ * When (ms) the last renewal has certainly expired. undefined: it is no proof, or the host reports its lease itself.
  */
 function renewalExpiresAt(node: NodeFacts): number | undefined {
   const { hostUnreachableSince, lastRenewal } = node.memory;
-  if (hostUnreachableSince === undefined || !hasWatchdog(node) || node.host.state === 'answers')
+  if (hostUnreachableSince === undefined || !hasProvenLease(node) || node.host.state === 'answers')
     return undefined;
   return (lastRenewal?.at ?? hostUnreachableSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
-}
-
-/** True if a replica outside the group may keep an isolated node accepting writes after its lease has expired. */
-export function mayWriteAfterExpiry({ hasOutsideReplica, recorded }: NodeFacts): boolean {
-  // The watchdog of an older node script, without `refusesAll`, closes Redis by requiring just one replica.
-  return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
 
 /**
@@ -227,9 +232,9 @@ export function cannotBeClosed(node: NodeFacts): boolean {
   return closingOf(node) === 'impossible';
 }
 
-/** Whether a watchdog runs on the unreachable node, and no replica outside the group defeats it. */
+/** Whether a watchdog that can be relied on runs on the unreachable node. */
 export const isFencedInIsolation = (node: NodeFacts): boolean =>
-  renewalExpiresAt(node) !== undefined && !mayWriteAfterExpiry(node) && node.memory.mayLackWatchdog !== true;
+  renewalExpiresAt(node) !== undefined && node.memory.mayLackWatchdog !== true;
 
 /**
  * When (ms) the watchdog has certainly closed Redis, after any extension by replicas. undefined: waiting does not help.
@@ -256,10 +261,8 @@ export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined
   const { aloneSince } = node.memory;
   // safeguard: alone-first
   if (at === undefined || aloneSince === undefined) return undefined;
-  const watchdog = watchdogOf(node);
-  // An older script also counts a replica that hears nothing, but whose acknowledgements arrive.
   // safeguard: lease-extension
-  const heardAt = watchdog.killAfterSeconds === undefined ? aloneSince : lastHeard(node, now);
+  const heardAt = lastHeard(node, now);
   // safeguard: units-end
-  return Math.max(0, Math.max(at, extendedUntil(node, heardAt)) + endingMs(watchdog) - now);
+  return Math.max(0, Math.max(at, extendedUntil(node, heardAt)) + endingMs(watchdogOf(node)) - now);
 }

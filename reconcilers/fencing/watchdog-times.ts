@@ -3,7 +3,7 @@
  * the watchdog extends it while a replica is heard. It expires when both run out (docs/design/fencing.md#timeline).
  */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { LeaseClosing, Status } from '../../crd/status.ts';
+import type { LeaseClosing, NodeStatus, Status } from '../../crd/status.ts';
 import { maxProbeGapMs } from '../facts/memory.ts';
 import { isDependable } from '../facts/power-fence.ts';
 
@@ -19,8 +19,6 @@ export const leaseTimes = {
   heardMs: 7_000,
   /** The lease of a primary that no standby could replace, unless the spec's is longer. */
   longLeaseMs: 30_000,
-  /** An older node script checks the lease only this often, so it may notice the expiry this late. */
-  pollMs: 2_000,
   /** Units that have not stopped by then are killed, unless the spec says sooner. */
   stopDeadlineMs: 3_000,
   killMs: 1_000,
@@ -40,12 +38,17 @@ export const killAfterSecondsOf = ({ killAfterSeconds }: FailoverGroupSpec['fail
 
 export interface Watchdog {
   readonly seconds: number;
-  /**
-   * The time from expiry until the programs are killed. An older node script reports none, and is recognised by that.
-   */
-  readonly killAfterSeconds?: number | undefined;
+  /** The time from expiry until the programs are killed. */
+  readonly killAfterSeconds: number;
   /** Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop Redis instead. */
   readonly closing?: LeaseClosing | undefined;
+}
+
+/** Returns the watchdog on record, unless there is none or its lease proves nothing (`killAfterSecondsOnRecord`). */
+export function provenLease(recorded: NodeStatus | undefined): Watchdog | undefined {
+  const lease = recorded?.lease;
+  if (lease?.killAfterSeconds === undefined || lease.state === 'absent') return undefined;
+  return { seconds: lease.seconds, killAfterSeconds: lease.killAfterSeconds, closing: lease.closing };
 }
 
 /** A replica that acknowledged at most this long (ms) before the renewal expired may count as attached at expiry. */
@@ -58,8 +61,8 @@ export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, 
   // This bounds `end_of_extension` in deploy/node/watchdog/extension.sh
   // (docs/design/fencing.md#length-of-an-extension).
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
-  // The usual extension could outlast a short lease, and so delay a failover. An older script has no shorter one.
-  if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
+  // The usual extension could outlast a short lease, and so delay a failover.
+  if (isShort) return leaseTimes.shortExtensionMs;
   // Once the renewal has expired, only the replica keeps the primary running. It gets a whole lease, enough
   // for a restart.
   const outlivedLease = heardAt + attachedMs >= lease.endsAt;
@@ -68,10 +71,8 @@ export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, 
 }
 
 /** How long (ms) after the lease expires a program may still run, until the watchdog has stopped or killed it. */
-export function endingMs({ killAfterSeconds }: Watchdog): number {
-  const { pollMs, stopDeadlineMs, killMs } = leaseTimes;
-  return (killAfterSeconds === undefined ? pollMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
-}
+export const endingMs = ({ killAfterSeconds }: Watchdog): number =>
+  killAfterSeconds * 1000 + leaseTimes.killMs;
 
 /**
  * How long (ms) after the lease expires Redis may still accept writes. It is longer if the watchdog may have
@@ -113,8 +114,8 @@ export function worstDowntime(
 ): WorstDowntime | undefined {
   if (node === undefined || units.length === 0 || paused || failover.mode === 'Manual') return undefined;
   const detectionMs = Math.max(failover.unreachableAfterSeconds * 1000, missedProbeMs) + probeMs;
-  const lease = recorded?.find(({ name }) => name === node)?.lease;
-  const hasLease = lease !== undefined && lease.state !== 'absent';
+  const lease = provenLease(recorded?.find(({ name }) => name === node));
+  const hasLease = lease !== undefined;
   const fenceStatus = powerFences?.find((fence) => fence.node === node) ?? { state: 'Unchecked' };
   const hasFence =
     isDependable(fenceStatus) && nodes.some(({ name, fence }) => name === node && fence !== undefined);
@@ -127,10 +128,5 @@ export function worstDowntime(
 }
 
 /** The time from the failure until the lease lets the programs move. It assumes no write fence, the slower case. */
-function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
-  const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
-  if (watchdog.killAfterSeconds !== undefined) return promotionMs;
-  // An older script counts acknowledgements even over a one-way link, so a replica may extend the lease until it is
-  // promoted. The zeros say that the replica was heard as the renewal expired, which gives the longest extension.
-  return promotionMs + leaseExtensionMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);
-}
+const byLeaseMs = (watchdog: Watchdog, detectionMs: number): number =>
+  Math.max(detectionMs, refusalByLeaseMs(watchdog));

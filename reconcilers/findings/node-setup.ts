@@ -31,13 +31,19 @@ const unguardedNames = (unit: UnitView): string[] =>
     ? []
     : [unit, unit.job].flatMap((one) => (one?.isUnguarded === true ? one.name : []));
 
-export const outdatedScript = (group: GroupFacts, node: string): Finding =>
-  worded({
+export function outdatedScript(group: GroupFacts, node: string): Finding {
+  const host = group.nodes.find(({ name }) => name === node)?.host;
+  const fact =
+    host?.state === 'answers' && host.isUnsupported === true
+      ? `The script of Understudy on ${node} is of a version that the controller does not support, so no failover relies on its lease.`
+      : `The script of Understudy on ${node} is of another version than the controller, so it may lack checks and fixes.`;
+  return worded({
     reason: 'script',
     subject: node,
-    fact: `The script of Understudy on ${node} is of another version than the controller, so it may lack checks and fixes.`,
+    fact,
     step: say`To update it, run: ${installNode(group, node)}`,
   });
+}
 
 export const outdatedScripts = (group: GroupFacts): Finding[] =>
   group.nodes

@@ -3,7 +3,7 @@ import { blockedBy } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isPowerOff } from '../fencing/fence-commands.ts';
-import { hasWatchdog } from '../fencing/lease.ts';
+import { hasProvenLease } from '../fencing/lease.ts';
 import { historyOf } from '../lineage/history.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import { followsOlderData } from '../primary/stale-primary.ts';
@@ -40,7 +40,7 @@ export function failover(
   const obstacle = start.blocked ?? ipMove?.blocked;
   // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
   const blocked =
-    obstacle?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : obstacle;
+    obstacle?.reason === Reason.UnitsNotProvedStopped && hasProvenLease(from) ? undefined : obstacle;
   const repoints = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one
   // connects. So its replicas are repointed before the promotion.

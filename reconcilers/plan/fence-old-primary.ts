@@ -9,9 +9,9 @@ import { stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, worded } from '../facts/wording.ts';
 import {
   cannotBeClosed,
+  hasProvenLease,
   hasWatchdog,
   isFencedInIsolation,
-  mayWriteAfterExpiry,
   refusesWritesInMs,
 } from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
@@ -54,10 +54,10 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   }
   if (isFenced(group, from, need)) return { ...noActions, actions: powerRecheck(group, from) };
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
-  const isOnlyUnits = need === 'units' && hasWatchdog(from);
+  const isOnlyUnits = need === 'units' && hasProvenLease(from);
   // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once:
-  // not if Redis turns connections away (`closingOf`), or a replica outside the spec keeps it writable.
-  const isClosedInTime = !mayWriteAfterExpiry(from) && closingOf(from) === undefined;
+  // not if Redis turns connections away (`closingOf`).
+  const isClosedInTime = closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.
   const isAssumedFenced =
@@ -95,6 +95,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   if (spec.failover.fencing === 'BestEffort')
     return `it may still take writes: ${bestEffortMissingNode(othersThan(nodes, from))} does not answer either and may still be its replica`;
   if (!hasWatchdog(from)) return 'nothing proves that it is off';
+  if (!hasProvenLease(from)) return 'its lease proves nothing: its node script was not a supported one';
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)
     return `its watchdog may not have stopped it: ${missing} does not answer either, and as its replica may keep its lease alive`;
@@ -102,9 +103,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
     return 'it may still accept writes: its watchdog could not identify its Redis';
   if (cannotBeClosed(from))
     return 'it may still accept writes: its Redis turned new connections away, and its watchdog cannot stop that Redis';
-  return mayWriteAfterExpiry(from)
-    ? 'it may still take writes: it had a replica that is not in spec.nodes, and the understudy-node installed there is too old to refuse writes in that case'
-    : 'nothing proves that it is off';
+  return 'nothing proves that it is off';
 }
 
 /**

@@ -53,7 +53,7 @@ reasons:
   WriteFenceUnproven:
     title: A failover cannot rely on the write fence
     meaning: The primary's Redis turns new connections away, so its watchdog might not wake the write fence. After a partition or a power loss, writes wait for the lease. If the watchdog cannot stop Redis either, they wait for you.
-    remedy: Raise `maxclients`, close leaked connections, or fix the login. Update an older node script with `understudy node install`.
+    remedy: Raise `maxclients`, close leaked connections, or fix the login.
     advice: judgement
     repaired: { ground: choice }
   WaitingForLease:

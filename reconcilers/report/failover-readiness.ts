@@ -19,7 +19,7 @@ import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
 import { worded } from '../facts/wording.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
-import { hasWatchdog } from '../fencing/lease.ts';
+import { hasProvenLease } from '../fencing/lease.ts';
 import { withoutRedundant } from '../findings/causes.ts';
 import { unprovenStandby } from '../findings/left-faults.ts';
 import { isSameFinding } from '../findings/reported.ts';
@@ -123,7 +123,7 @@ const unreachableHost: Check<Place> = ({ group, node }) => {
   if (host.state === 'answers') return undefined;
   if (group.spec.units.length === 0) return unseenWatchdog({ group, node });
   const message =
-    hasWatchdog(node) || isDependable(node.powerFence)
+    hasProvenLease(node) || isDependable(node.powerFence)
       ? `${hostProblem(name, host)}, so its units can start on another node only after its ${isDependable(node.powerFence) ? 'fence has acted' : 'lease has expired'}.`
       : `${hostProblem(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
   return { reason: Reason.OldPrimaryHostSilent, message };

@@ -14,10 +14,10 @@ import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { isWriteFenceUseful } from '../fencing/isolated-writes.ts';
-import { hasWatchdog, mayWriteAfterExpiry } from '../fencing/lease.ts';
+import { hasProvenLease, hasWatchdog } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { bestEffortMissingNode, missingNode } from '../fencing/replica-contact.ts';
-import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
+import { provenLease, refusalByLeaseMs } from '../fencing/watchdog-times.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -57,7 +57,7 @@ function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | u
 function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
-  if (hasWatchdog(node)) return leaseObstacle(group, node);
+  if (hasProvenLease(node)) return leaseObstacle(group, node);
   // While the group is paused or all other nodes are drained, no node could take over, so the lease is off on purpose.
   if (failover.leaseSeconds > 0 && (paused || areOthersDrained(group.nodes, group.drained, name)))
     return undefined;
@@ -90,9 +90,9 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Word
       ),
     };
   if (leaseSecondsOf(group.spec) > 0)
-    return units.length === 0 && host.state === 'answers' && host.isOutdated === true
+    return host.state === 'answers' && host.isUnsupported === true
       ? {
-          why: 'Its node script may be too old for a lease without programs.',
+          why: 'Its node script is not one that this controller supports, so no failover relies on its lease.',
           step: say`To update it, run: ${installNode(group, name)}`,
         }
       : {
@@ -132,11 +132,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
     const step = `Start Redis on ${stopped}, or remove ${stopped} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return worded({ reason: Reason.FencingMissing, subject: stopped, fact, why, step });
   }
-  if (!mayWriteAfterExpiry(node)) return undefined;
-  const fact = `${name} has a replica that is not in spec.nodes.`;
-  const why = `If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over.`;
-  const step = say`Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
-  return worded({ reason: Reason.FencingMissing, fact, why, step });
+  return undefined;
 }
 
 function unidentifiedRedis({ spec }: GroupFacts, node: NodeFacts): Finding {
@@ -164,11 +160,10 @@ function rejectionTexts({ redis, data }: NodeFacts): readonly [problem: string, 
 /** Finds a primary that rejects new connections. Its watchdog may be unable to close it, so a failover waits longer. */
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const { name, host, recorded } = node;
-  const [lease, closing] = [recorded?.lease, closingOf(node)];
-  if (lease === undefined || closing === undefined || !hasWatchdog(node) || host.state !== 'answers')
-    return undefined;
+  const [lease, closing] = [provenLease(recorded), closingOf(node)];
+  if (lease === undefined || closing === undefined || host.state !== 'answers') return undefined;
   if (node.lastSeen?.refusesAlone === true || group.spec.failover.fencing === 'BestEffort') return undefined;
-  if (isDependable(node.powerFence) || lease.findsNoRedis === true) return undefined;
+  if (isDependable(node.powerFence) || recorded?.lease?.findsNoRedis === true) return undefined;
   const [problem, remedy] = rejectionTexts(node);
   const fact = `Redis on ${name} ${problem}, so a failover cannot rely on its write fence.`;
   const reason = Reason.WriteFenceUnproven;
@@ -178,9 +173,7 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
     return worded({ reason, subject: name, fact, why, step: remedy });
   }
   const why = `Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator.`;
-  const more =
-    host.isOutdated === true ? say`To update its node script, run: ${installNode(group, name)}` : undefined;
-  return worded({ reason, subject: name, fact, why, step: remedy, more });
+  return worded({ reason, subject: name, fact, why, step: remedy });
 };
 
 /**

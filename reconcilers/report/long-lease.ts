@@ -41,6 +41,7 @@ export function leaseSecondsOnRecord(
   if (leaseSeconds === 0) return last;
   const isLong = memory.wantsLongLease === true || lease.isLong === true;
   const current = isLong ? Math.max(leaseSeconds, longLeaseSeconds) : leaseSeconds;
-  // If the lease has become shorter, keep the longer one on record until a probe has sent the new one to the node.
-  return memory.leaseSent === leaseSeconds ? current : Math.max(current, last);
+  // If the lease has become shorter, keep the longer one on record until the watchdog runs with the new one.
+  const isInForce = memory.leaseSent === leaseSeconds && lease.killAfterSeconds !== undefined;
+  return isInForce ? current : Math.max(current, last);
 }

@@ -82,7 +82,7 @@ const awaitsWatchdog = ({ spec }: GroupFacts, node: NodeFacts): boolean =>
   !hasWatchdog(node) &&
   node.host.state === 'answers' &&
   node.host.lease?.state === 'absent' &&
-  node.host.isOutdated !== true;
+  node.host.isUnsupported !== true;
 
 /** Whether the node has never been in sync, and has just been pointed at the primary or is in this pass. */
 function isJoining({ group, verdict, plan }: Pass, { name, follows, recorded }: NodeFacts): boolean {

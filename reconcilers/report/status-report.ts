@@ -28,7 +28,7 @@ import { replicationAddresses } from '../facts/replication/replication-addresses
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import { fencesOnRecord } from '../fencing/fence-commands.ts';
-import { effectiveLease } from '../fencing/lease.ts';
+import { effectiveLease, killAfterSecondsOnRecord } from '../fencing/lease.ts';
 import { currentFences, proofsElsewhere } from '../fencing/proofs.ts';
 import { programsOnRecord } from '../fencing/unit-removal.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
@@ -192,13 +192,14 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   if (host.state !== 'answers') return recorded?.lease;
   const lease = effectiveLease(group, node);
   if (lease === undefined) return undefined;
-  const { state, refusesAll, killAfterSeconds } = lease;
+  const { state } = lease;
+  const killAfterSeconds = killAfterSecondsOnRecord(node, lease);
   const runId = state === 'absent' ? undefined : (data?.runId ?? recorded?.lease?.runId);
   // While Redis is down, the watchdog finds none anyway.
   const findsNoRedis = lease.findsNoRedis && (data !== undefined || recorded?.lease?.findsNoRedis);
   return withFields<NonNullable<NodeStatus['lease']>>(
     { state, seconds: leaseSecondsOnRecord(group, node, lease) },
-    { refusesAll: refusesAll || undefined, killAfterSeconds, runId, findsNoRedis },
+    { refusesAll: killAfterSeconds !== undefined || undefined, killAfterSeconds, runId, findsNoRedis },
   );
 }
 

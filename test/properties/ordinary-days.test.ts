@@ -15,7 +15,7 @@ type Ordinary =
   | { readonly kind: 'remove' | 'add' | 'addTooEarly'; readonly unit: number }
   | { readonly kind: 'switchover'; readonly node: number }
   /** The hosts get the script of another version; so does the controller, with the record that the other one left. */
-  | { readonly kind: 'olderScript' | 'newerScript' | 'otherController' };
+  | { readonly kind: 'unsupportedScript' | 'currentScript' | 'otherController' };
 
 const ordinary: fc.Arbitrary<Ordinary> = fc.oneof(
   fc.record({
@@ -23,7 +23,11 @@ const ordinary: fc.Arbitrary<Ordinary> = fc.oneof(
     unit: fc.nat({ max: units.length - 1 }),
   }),
   fc.record({ kind: fc.constant('switchover' as const), node: fc.nat({ max: 1 }) }),
-  fc.constantFrom<Ordinary>({ kind: 'olderScript' }, { kind: 'newerScript' }, { kind: 'otherController' }),
+  fc.constantFrom<Ordinary>(
+    { kind: 'unsupportedScript' },
+    { kind: 'currentScript' },
+    { kind: 'otherController' },
+  ),
 );
 
 const names = ['a', 'b'];
@@ -34,9 +38,9 @@ async function takeStep(group: SimGroup, step: Ordinary): Promise<void> {
     case 'switchover':
       group.edit({ primary: names[step.node] ?? 'a' });
       return;
-    case 'olderScript':
-    case 'newerScript':
-      world.hasOldWatchdogs = step.kind === 'olderScript';
+    case 'unsupportedScript':
+    case 'currentScript':
+      world.hasUnsupportedScripts = step.kind === 'unsupportedScript';
       return;
     case 'otherController':
       group.status = readStatus({ ...group.status, ofALaterVersion: { since: 1 } })?.status ?? {};

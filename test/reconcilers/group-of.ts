@@ -59,7 +59,7 @@ export const machine = (
   epoch: 3,
   redisUnit: plainUnit('redis-server.service', 'running'),
   units: units.map((name) => plainUnit(name, state)),
-  lease: { state: 'armed', refusesAll: true },
+  lease: { state: 'armed', killAfterSeconds: 3 },
   ...change,
 });
 
@@ -149,7 +149,7 @@ export function groupOf(options: GroupOptions = {}): GroupFacts {
       name,
       role: isFirst(name) ? 'primary' : 'replica',
       reachable: true,
-      lease: { state: 'armed', seconds: 15, refusesAll: true },
+      lease: { state: 'armed', seconds: 15, refusesAll: true, killAfterSeconds: 3 },
       ...(isFirst(name) ? {} : { inSync: true }),
       ...nodes[name]?.recorded,
     })),

@@ -23,7 +23,7 @@ import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
 import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { isWriteFenceUseful, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
-import { hasWatchdog } from '../../fencing/lease.ts';
+import { hasProvenLease } from '../../fencing/lease.ts';
 import { bestEffortMissingNode } from '../../fencing/replica-contact.ts';
 import { losesReplicaToMove } from '../pinned-links.ts';
 
@@ -100,7 +100,7 @@ export function canLiftWait({ nodes }: GroupFacts, node: NodeFacts): boolean {
 export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
   const node = nodeOf(group, action.node);
-  if (node.primary === undefined || hasWatchdog(node) || !canBeReplaced(group, node)) return false;
+  if (node.primary === undefined || hasProvenLease(node) || !canBeReplaced(group, node)) return false;
   return bestEffortMissingNode(othersThan(group.nodes, node)) !== undefined;
 }
 

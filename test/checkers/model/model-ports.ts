@@ -348,9 +348,7 @@ export class ModelHostPort extends HostDouble {
       epoch: host.epoch,
       lease: {
         state: this.#leaseState(host.leaseUntil),
-        ...(host.leaseUntil === undefined
-          ? {}
-          : { refusesAll: true, killAfterSeconds: 2, wakesFence: host.wakesFence }),
+        ...(host.leaseUntil === undefined ? {} : { killAfterSeconds: 2, wakesFence: host.wakesFence }),
       },
       ...(host.copies.length === 0 ? {} : { copies: host.copies }),
     };

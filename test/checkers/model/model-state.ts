@@ -33,8 +33,8 @@ export interface ModelScope {
   readonly lockedConfigs?: boolean;
   /** The nodes have the start hook. */
   readonly hooked?: boolean;
-  /** The watchdogs cannot wake a dormant write fence, as with the node script of 0.3.0. */
-  readonly olderScript?: boolean;
+  /** The watchdogs cannot wake a dormant write fence, as on a node without bash. */
+  readonly lacksWaker?: boolean;
   /** Nobody is promoted instead of a lost primary but on request. */
   readonly manual?: boolean;
   /** Where paths begin; absent: everywhere that is known. */

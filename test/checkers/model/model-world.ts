@@ -35,7 +35,7 @@ interface Fresh {
   readonly units: readonly string[];
   readonly appendOnly?: boolean;
   readonly warm?: boolean;
-  readonly olderScript?: boolean;
+  readonly lacksWaker?: boolean;
 }
 
 /** A copy of diverged data on a host's disk. */
@@ -98,7 +98,7 @@ export class ModelWorld {
   loss: Loss | undefined;
   violations: string[] = [];
 
-  static fresh({ nodes: names, units, appendOnly = false, warm = false, olderScript }: Fresh): ModelWorld {
+  static fresh({ nodes: names, units, appendOnly = false, warm = false, lacksWaker }: Fresh): ModelWorld {
     const world = new ModelWorld();
     for (const name of names) {
       world.redis.push({ ...freshRedis(name), appendOnly });
@@ -116,7 +116,7 @@ export class ModelWorld {
         epoch: 0,
         units: own,
         leaseUntil: undefined,
-        wakesFence: olderScript !== true,
+        wakesFence: lacksWaker !== true,
         fenceHeldUntil: 0,
         fence: 'works',
         isPowerOffDue: false,

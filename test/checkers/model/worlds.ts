@@ -90,7 +90,7 @@ export const worlds: readonly SmallWorld[] = [
       { ...two, ...badFences, name: 'a power fence that names a stopped copy', fenceFault: 'copy' },
       { ...two, ...badFences, name: 'identical power fences', fenceFault: 'identical' },
       { ...two, ...partitions, name: 'a dormant write fence' },
-      { ...two, ...partitions, name: 'a write fence that no watchdog can wake', olderScript: true },
+      { ...two, ...partitions, name: 'a write fence that no watchdog can wake', lacksWaker: true },
       { ...two, ...controllers, name: 'edits and deposed controllers', writes: 1 },
       {
         ...two,

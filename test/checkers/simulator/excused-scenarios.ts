@@ -322,7 +322,7 @@ const overlaps: readonly ExcusedScenario[] = [
   {
     excuse: 'resumed-primary',
     name: 'a frozen primary resumes before its lease has expired',
-    setting: { ...plain, leaseSeconds: 15, watchdog: 'older' },
+    setting: { ...plain, leaseSeconds: 15, watchdog: 'noWaker' },
     minutes: 1,
     events: [
       { at: 10, fault: 'hang', node: 'a', lasts: 10 },
@@ -332,7 +332,7 @@ const overlaps: readonly ExcusedScenario[] = [
   {
     excuse: 'late-replica',
     name: 'a third node comes back, and reaches only the replaced primary',
-    setting: { ...plain, names: ['a', 'b', 'c'], leaseSeconds: 5, watchdog: 'older' },
+    setting: { ...plain, names: ['a', 'b', 'c'], leaseSeconds: 5, watchdog: 'noWaker' },
     minutes: 2,
     events: [
       { at: 5, fault: 'request', node: 'b' },

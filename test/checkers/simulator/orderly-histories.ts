@@ -27,8 +27,6 @@ export interface OrderlyHistory {
   readonly saveMs: number;
   /** Apart from `advice` steps, the operator answers no question until every node is back. */
   readonly isPatient: boolean;
-  /** The hosts have the node script of 0.5.0. */
-  readonly stopsWatchdogFirst?: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -76,28 +74,20 @@ const steps = fc
   )
   .map((groups) => groups.flat());
 
-export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc
-  .record(
-    {
-      steps,
-      setup: fc.constantFrom(...shippedSetups),
-      seed: fc.noShrink(fc.nat({ max: 9_999 })),
-      hasAof: fc.boolean(),
-      declinesAof: fc.boolean(),
-      loadMs: fc.constantFrom(0, 1_500, 25_000),
-      saveMs: fc.constantFrom(250, 3_000, 25_000),
-      // An early answer leaves less to check.
-      isPatient: fc.constantFrom(true, true, true, false),
-      stopsWatchdogFirst: fc.constantFrom(false, false, true),
-    },
-    { noNullPrototype: true },
-  )
-  // That script leaves no proof in a paused group (docs/design/fencing.md#a-node-that-shuts-down).
-  .map((history) =>
-    history.steps.some(({ fault }) => fault === 'pause')
-      ? { ...history, stopsWatchdogFirst: false }
-      : history,
-  );
+export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc.record(
+  {
+    steps,
+    setup: fc.constantFrom(...shippedSetups),
+    seed: fc.noShrink(fc.nat({ max: 9_999 })),
+    hasAof: fc.boolean(),
+    declinesAof: fc.boolean(),
+    loadMs: fc.constantFrom(0, 1_500, 25_000),
+    saveMs: fc.constantFrom(250, 3_000, 25_000),
+    // An early answer leaves less to check.
+    isPatient: fc.constantFrom(true, true, true, false),
+  },
+  { noNullPrototype: true },
+);
 
 export async function historyOfSeed(seed: number, choice: SetupChoice = 'shipped'): Promise<OrderlyHistory> {
   const [history] = await fc.sample(fc.noBias(orderlyHistories), { seed, numRuns: 1 });
@@ -133,7 +123,6 @@ export function playOrderly(
     appendOnly: hasAof ? ['a', 'b'] : [],
     loadMs,
     saveMs,
-    stopsWatchdogFirst: rest.stopsWatchdogFirst === true,
     messageFaults: 0,
     ...(rest.declinesAof === true && { shipped: specWithoutAof(seed, setup) }),
   };

@@ -56,13 +56,12 @@ const whileStandbyIsOff: Readonly<Record<string, Step[]>> = {
 };
 
 for (const setup of ['third-machine', 'two-machines'] as const)
-  for (const stopsWatchdogFirst of [false, true])
-    for (const [event, steps] of Object.entries(whileStandbyIsOff))
-      test(`${setup} runs its programs after ${event} while the standby is shut down${stopsWatchdogFirst ? ', with the script of 0.5.0' : ''}`, async () => {
-        const undrained = [step(10, 'stopNode', 'b', 400), ...steps];
-        await play(setup, undrained, { stopsWatchdogFirst });
-        await play(setup, [step(10, 'drain', 'b', 450), ...undrained], { stopsWatchdogFirst });
-      });
+  for (const [event, steps] of Object.entries(whileStandbyIsOff))
+    test(`${setup} runs its programs after ${event} while the standby is shut down`, async () => {
+      const undrained = [step(10, 'stopNode', 'b', 400), ...steps];
+      await play(setup, undrained);
+      await play(setup, [step(10, 'drain', 'b', 450), ...undrained]);
+    });
 
 test('a host keeps every write when its Redis stops within a probe of the standby', async () => {
   const { tally } = await play('third-machine', [

@@ -50,25 +50,17 @@ export const scenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a primary with the node script of 0.4.0 turns a new controller away, and is cut off',
-    setting: { ...withWatchdog, watchdog: 'previous' },
+    name: 'a primary with an unsupported node script is cut off',
+    setting: { ...withWatchdog, watchdog: 'unsupported' },
     minutes: 3,
-    foundAs: 'overlap',
-    events: [
-      { at: 10, fault: 'kill', lasts: 2 },
-      { at: 11, fault: 'fillClients', node: 'a', lasts: 150 },
-      { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
-    ],
+    events: [{ at: 20, fault: 'unplug', node: 'a', lasts: 60 }],
   },
   {
-    name: 'a primary with the node script of 0.4.0 loses its waker while only its host answers, and is cut off',
-    setting: { ...withWatchdog, watchdog: 'previous' },
+    name: 'a controller starts while a primary with an unsupported node script is cut off',
+    setting: { ...withWatchdog, watchdog: 'unsupported' },
     minutes: 3,
-    foundAs: 'overlap',
     events: [
-      { at: 10, fault: 'cutRedis', node: 'a', lasts: 70 },
-      { at: 12, fault: 'fillClients', node: 'a', lasts: 150 },
-      { at: 13, fault: 'restartWatchdog', node: 'a' },
+      { at: 19, fault: 'kill', lasts: 5 },
       { at: 20, fault: 'unplug', node: 'a', lasts: 60 },
     ],
   },
@@ -370,7 +362,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a replica outside the spec keeps a primary going that is cut off from everybody else',
-    setting: { ...two, leaseSeconds: 5, watchdog: 'oldest' },
+    setting: { ...two, leaseSeconds: 5, watchdog: 'usual' },
     minutes: 10,
     foundAs: 'overlap',
     events: [

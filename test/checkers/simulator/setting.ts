@@ -84,7 +84,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
     replicationMs,
     fullSyncMs,
     watchdogHaste,
-    watchdog: new Chance(seed, 'watchdog').pick(['older', 'usual', 'fast'] as const),
+    watchdog: new Chance(seed, 'watchdog').pick(['noWaker', 'usual', 'fast'] as const),
     wayMs,
     messageFaults,
   };

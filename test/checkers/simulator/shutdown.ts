@@ -1,7 +1,6 @@
 /** `reboot` or `poweroff` on a host, in the order that deploy/node/install/handover.sh gives its units. */
 import { endProcess, goOn, hang } from '../../support/node/server.ts';
 import { beginStop } from '../../support/node/unit.ts';
-import { stopWatchdog } from '../../support/node/watchdog.ts';
 import type { FaultContext } from './fault-context.ts';
 import { giveReplicasAll } from './node-faults.ts';
 
@@ -34,7 +33,6 @@ function* stagesOf(context: FaultContext, name: string): Stages {
   context.note(`${name} begins to shut down`);
   machine.shutdown = 'handover';
   for (const unit of units) if (unit.address === undefined) beginStop(unit, stage.now);
-  if (!machine.outlastsShutdown) stopWatchdog(stage.watchdogNode(name));
   yield* awaitSuccessor(context, name);
 
   context.note(`${name} stops its services`);

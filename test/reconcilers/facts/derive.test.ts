@@ -113,10 +113,9 @@ for (const [what, options, expected] of cases)
     ));
 
 /** A group of a and b under lease, and x, a replica of a that the spec does not name. */
-async function withOutsideReplica({ hasOldWatchdogs }: { hasOldWatchdogs: boolean }): Promise<SimGroup> {
+async function withOutsideReplica(): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b', 'x'], 15);
   const { world, spec } = group;
-  world.hasOldWatchdogs = hasOldWatchdogs;
   world.outside.add('x');
   group.spec = { ...spec, nodes: spec.nodes.filter(({ name }) => name !== 'x') };
   assert.ok(await group.settle());
@@ -143,7 +142,7 @@ function cut(group: SimGroup, severed: boolean): void {
 }
 
 test('a replica outside the spec keeps nobody waiting for longer than the lease, and never two nodes taking writes', async () => {
-  const group = await withOutsideReplica({ hasOldWatchdogs: false });
+  const group = await withOutsideReplica();
   assert.equal(group.condition('FailoverReady')?.status, 'True', group.condition('FailoverReady')?.message);
   cut(group, true);
   await pass(group, 15);
@@ -155,40 +154,16 @@ test('a replica outside the spec keeps nobody waiting for longer than the lease,
   assert.ok(await group.settle());
 });
 
-for (const restarts of [false, true])
-  test(`where the script of a node is too old for it, nobody is promoted while such a replica may keep the old primary writing${restarts ? ', also by a controller that starts then' : ''}`, async () => {
-    const group = await withOutsideReplica({ hasOldWatchdogs: true });
-    const before = group.condition('FailoverReady');
-    assert.equal(before?.reason, 'FencingMissing');
-    assert.match(before.message, /node install --node a/);
-    cut(group, true);
-    if (restarts) group.restart();
-    await pass(group, 30);
-    const why = group.condition('Ready');
-    assert.equal(why?.reason, 'FencingMissing');
-    assert.match(why.message, /not in spec\.nodes/);
-    await pass(group, 90);
-    assert.equal(group.status.currentPrimary, 'a');
-    // The way out that the messages name; by now a may have taken any number of writes that b never heard of.
-    group.world.power('a', false);
-    group.annotations = {
-      'understudy.dev/confirm-fenced': `a@${group.status.epoch}`,
-      'understudy.dev/accept-data-of': `b@${group.status.epoch}`,
-    };
-    await pass(group, 5);
-    assert.equal(group.status.currentPrimary, 'b');
-  });
-
 test('a replica outside the spec that is detached is forgotten', async () => {
-  const group = await withOutsideReplica({ hasOldWatchdogs: true });
+  const group = await withOutsideReplica();
+  assert.equal(group.status.nodes?.[0]?.outsideReplica, true);
   group.world.follow(group.world.get('x'), 'b');
   await pass(group, 5);
-  assert.equal(group.condition('FailoverReady')?.status, 'True', group.condition('FailoverReady')?.message);
+  assert.equal(group.status.nodes?.[0]?.outsideReplica, undefined);
 });
 
 test('a node that does not answer the controller explains a replica, and a standby in mid-sync is none too many', async () => {
   const group = new SimGroup(['a', 'b'], 15);
-  group.world.hasOldWatchdogs = true;
   assert.ok(await group.settle());
   group.world.cut('@', 'b', true);
   await pass(group, 10);

@@ -39,8 +39,7 @@ function unreachableNode({ host, redis = host, replica, recorded = {}, ...rest }
   return nodeOf(groupOf({ nodes: { ct100: { ...unreachableFor(host), memory, recorded } } }), 'ct100');
 }
 
-const armed = { state: 'armed', seconds: 15 } as const;
-const usual = { lease: { ...armed, killAfterSeconds: 3 } };
+const armed = { state: 'armed', seconds: 15, killAfterSeconds: 3 } as const;
 const fast = { lease: { ...armed, seconds: 5, killAfterSeconds: 2 } };
 const promotedNow = { aloneSince: now };
 const sent = (seconds: number, killAfterSeconds: number) => ({
@@ -49,22 +48,22 @@ const sent = (seconds: number, killAfterSeconds: number) => ({
 
 /** The lease lasts 15 s. Then: seconds until ct100 surely refuses writes, and until no program can run there. */
 const ends: readonly (readonly [string, Outage, number | undefined, number | undefined])[] = [
-  ['it fell silent just now', { host: 0, replica: 0 }, 22, 22],
-  ['it has been silent for 10 s', { host: 10, replica: 10 }, 12, 12],
+  ['it fell silent just now', { host: 0, replica: 0 }, 20, 20],
+  ['it has been silent for 10 s', { host: 10, replica: 10 }, 10, 10],
   ['its lease is over', { host: 30, replica: 30 }, 0, 0],
-  ['its lease is over, and its last replica left it just now', { host: 30, replica: 0 }, 21, 21],
-  ['its lease is over, and a replica may still be attached', { host: 30 }, 21, undefined],
+  ['its lease is over, and its last replica left it just now', { host: 30, replica: 0 }, 20, 20],
+  ['its lease is over, and a replica may still be attached', { host: 30 }, 20, undefined],
   [
     'its lease is over, and its Redis answered until a second ago',
     { host: 30, redis: 1, replica: 30 },
-    13.5,
+    11.5,
     0,
   ],
   [
     'its lease was longer when it fell silent',
-    { host: 0, replica: 0, recorded: { lease: { ...armed, seconds: 60, refusesAll: true } } },
-    67,
-    67,
+    { host: 0, replica: 0, recorded: { lease: { ...armed, seconds: 60 } } },
+    65,
+    65,
   ],
   [
     'no watch ran there',
@@ -73,10 +72,10 @@ const ends: readonly (readonly [string, Outage, number | undefined, number | und
     undefined,
   ],
   [
-    'a replica outside the group acknowledges, and its watch does not refuse that',
-    { host: 60, replica: 60, recorded: { outsideReplica: true, lease: armed } },
+    'its node script is unsupported',
+    { host: 60, replica: 60, recorded: { lease: { state: 'armed', seconds: 15, refusesAll: true } } },
     undefined,
-    0,
+    undefined,
   ],
   [
     'a replica outside the group acknowledges, and its watch refuses all writes',
@@ -84,24 +83,12 @@ const ends: readonly (readonly [string, Outage, number | undefined, number | und
     0,
     0,
   ],
-  [
-    'it fell silent just now, and its watchdog kills on time',
-    { host: 0, replica: 0, recorded: usual },
-    20,
-    20,
-  ],
   ['it fell silent just now, with a short lease', { host: 0, replica: 0, recorded: fast }, 11.5, 9],
   [
     'its replica last received something 5 s ago, and was promoted just now',
     { host: 5, replica: 5, recorded: fast, memory: promotedNow },
     6.5,
     4,
-  ],
-  [
-    'its replica was promoted just now, and an older script may have counted it until then',
-    { host: 5, replica: 5, recorded: { lease: { ...armed, seconds: 5 } }, memory: promotedNow },
-    9.5,
-    13,
   ],
   [
     'its replica seemed idle, but its offset moved just before the promotion',
@@ -141,13 +128,15 @@ for (const [what, outage, writes, programs] of ends)
 test('a replica that left before the lease can have run out keeps nothing going for longer', () => {
   const endsIn = (heardAgo: number) => {
     const sent = { hostHeardAt: before(heardAgo), leaseSent: 15 };
-    const memory = { hostUnreachableSince: before(20), aloneSince: before(10), ...sent };
+    const heard = { until: before(10) };
+    const replica = { replicaContact: { ct101: { ...heard, isOver: true } }, reception: { ct101: heard } };
+    const memory = { hostUnreachableSince: before(20), aloneSince: before(10), ...replica, ...sent };
     return unitsEndedInMs(
       nodeOf(groupOf({ nodes: { ct100: { ...unreachableFor(20), memory } } }), 'ct100'),
       now,
     );
   };
-  assert.deepEqual([endsIn(21), endsIn(25)], [3_000, 11_000]);
+  assert.deepEqual([endsIn(21), endsIn(25)], [2_000, 10_000]);
 });
 
 test('of a host that answers, no lease is counted: it can be asked itself', () => {
@@ -176,8 +165,10 @@ const runs: readonly (readonly [
 for (const [what, { beside, ...known }, runId, isRelied] of runs)
   test(`a watch ${isRelied ? 'ends' : 'may not end'} the writes of a node when ${what}`, () => {
     const redis = runId === undefined ? ({ state: 'silent' } as const) : primaryView({ runId });
-    const memory = { ...known, hostUnreachableSince: before(60), aloneSince: before(60) };
-    const recorded = { lease: { state: 'armed', seconds: 15, runId: beside } } as const;
+    const last = { ct101: { until: before(60), isOver: true } };
+    const alone = { aloneSince: before(60), replicaContact: last, reception: last };
+    const memory = { ...known, hostUnreachableSince: before(60), ...alone };
+    const recorded = { lease: { ...armed, runId: beside } } as const;
     const probe = { redis, host: { state: 'silent' }, memory, recorded } as const;
     const node = nodeOf(groupOf({ nodes: { ct100: probe } }), 'ct100');
     const after = { ...node, memory: { ...memory, mayLackWatchdog: mayLackWatchdogNow(node) } };

@@ -17,9 +17,8 @@ import { SimGroup } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
 import { ago, groupOf, machine, type NodeOptions, now, primaryView } from '../group-of.ts';
 
-async function groupWithWatchdog({ stopsRedis = true, hasHook = true } = {}): Promise<SimGroup> {
+async function groupWithWatchdog({ hasHook = true } = {}): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], 15);
-  for (const machine of group.world.machines.values()) machine.stopsRedis = stopsRedis;
   if (hasHook) for (const server of group.world.servers.values()) server.hook = { journal: [] };
   assert.ok(await group.settle());
   group.world.write();
@@ -157,8 +156,9 @@ test('a waker that is lost while only the host answers is no longer relied on', 
   assert.ok(Number(await promotionSeconds(group)) > 15);
 });
 
-test('with the script of 0.4.0, the fence of a full primary is awake, and a promotion relies on it', async () => {
-  const group = await groupWithWatchdog({ stopsRedis: false });
+test('if the watchdog cannot stop Redis, the fence of a full primary is awake, and a promotion relies on it', async () => {
+  const group = await groupWithWatchdog();
+  group.world.host('a').hasRedisUnit = false;
   const lag = () => group.world.get('a').config['min-replicas-max-lag'];
   assert.equal(lag(), '0');
   await fill(group);
@@ -168,8 +168,9 @@ test('with the script of 0.4.0, the fence of a full primary is awake, and a prom
   assert.ok(Number(await promotionSeconds(group)) < 8);
 });
 
-test('with the script of 0.4.0, no controller promotes beside a primary that has turned it away', async () => {
-  const group = await groupWithWatchdog({ stopsRedis: false });
+test('if the watchdog cannot stop Redis, no controller promotes beside a primary that has turned it away', async () => {
+  const group = await groupWithWatchdog();
+  group.world.host('a').hasRedisUnit = false;
   group.world.get('a').isFull = true;
   group.restart();
   await runLoop(group, 3);

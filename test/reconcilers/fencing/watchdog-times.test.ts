@@ -18,16 +18,14 @@ async function secondsAfterPowerLoss(group: SimGroup): Promise<number> {
 }
 
 const cases = [
-  ['the defaults', 15, false, 22],
-  ['a short lease', 5, false, 13],
-  ['an older node script', 15, true, 45],
+  ['the defaults', 15, 22],
+  ['a short lease', 5, 13],
 ] as const;
 
-for (const [what, leaseSeconds, hasOldWatchdogs, worst] of cases)
+for (const [what, leaseSeconds, worst] of cases)
   for (const isWriteFenced of [true, false])
     test(`with ${what} and write fencing ${isWriteFenced ? 'on' : 'off'}, programs move within ${worst} s`, async () => {
       const group = new SimGroup(['a', 'b'], leaseSeconds);
-      group.world.hasOldWatchdogs = hasOldWatchdogs;
       assert.ok(await group.settle());
       if (!isWriteFenced) {
         group.world.cut('a', 'b', true);

@@ -30,7 +30,7 @@ const refusesAlone = {
   lastSeen: { replicationId: 'id-1', offset: 5_000, refusesAlone: true, time: ago(5) },
 };
 const noWatchdog = { lease: { state: 'absent', seconds: 0 } };
-const keptWriting = { lease: { state: 'armed', seconds: 15 }, outsideReplica: true };
+const unsupported = { lease: { state: 'armed', seconds: 15 } };
 const failed = (failedFences: number) => ({ status: openSwitchover(), progress: { failedFences } });
 
 /** What ct100 needs before ct101 may accept writes, and what the plan does for it. A wrong 'nothing' is a split brain. */
@@ -66,7 +66,7 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
   [
     'it may be alive, and its lease runs',
     'everything',
-    { nodes: { ct100: unreachable(21) } },
+    { nodes: { ct100: unreachable(19) } },
     'waits: WaitingForLease',
   ],
   [
@@ -94,9 +94,9 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
     'waits: FencingMissing',
   ],
   [
-    'it may be alive, and a replica outside the group keeps it writing',
+    'it may be alive, and its node script is unsupported',
     'everything',
-    { nodes: { ct100: unreachable(60, { aloneSince: before(60) }, keptWriting) } },
+    { nodes: { ct100: unreachable(60, { aloneSince: before(60) }, unsupported) } },
     'waits: FencingMissing',
   ],
   [

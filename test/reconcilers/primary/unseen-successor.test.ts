@@ -11,7 +11,6 @@ import { runLoop } from '../../support/world/sim-steps.ts';
 
 async function groupWithWatchdog(names = ['a', 'b']): Promise<SimGroup> {
   const group = new SimGroup(names, 15);
-  for (const machine of group.world.machines.values()) machine.stopsRedis = true;
   for (const server of group.world.servers.values()) server.hook = { journal: [] };
   assert.ok(await group.settle());
   group.world.write();

@@ -19,8 +19,8 @@ const nodesWith = (ct100: object, ct101: object = {}) => {
 };
 const local = { local: { directory: '/units' } };
 const redisAlone: GroupOptions = { spec: { units: [] }, failover: { lease: 'Always' } };
-const oldScript = {
-  recorded: { lease: { state: 'armed', seconds: 15 } as const, outsideReplica: true },
+const unsupported = {
+  recorded: { lease: { state: 'armed', seconds: 15 } as const },
   redis: { state: 'silent' } as const,
 };
 
@@ -44,7 +44,7 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
     undefined,
   ],
   ['its watch runs, and ct101 is out of sight', { nodes: { ct101: unreachableFor(5) } }, 'FencingMissing'],
-  ['a replica outside the spec would keep it writing', { nodes: { ct100: oldScript } }, 'FencingMissing'],
+  ['its node script is unsupported', { nodes: { ct100: unsupported } }, 'FencingMissing'],
   ['the controller runs on its machine', { spec: nodesWith(local) }, 'ControllerBesidePrimary'],
   [
     'the controller runs on its machine, and the operator chose BestEffort',
@@ -87,9 +87,9 @@ test('a group without programs is told the line that gives it a lease, and its p
   assert.match(adviceFor({ leaseSeconds: 0 }), /"lease: Always" .*remove leaseSeconds: 0/);
 });
 
-test('a group that has the line and an older node script is told to update it', () => {
+test('a group that has the line and an unsupported node script is told to update it', () => {
   assert.match(
-    adviceFor({ lease: 'Always' }, machine('running', { isOutdated: true })),
-    /too old.*understudy /,
+    adviceFor({ lease: 'Always' }, machine('running', { isUnsupported: true })),
+    /not one that this controller supports.*understudy /,
   );
 });

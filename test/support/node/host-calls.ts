@@ -24,12 +24,9 @@ export interface HostCall {
 export abstract class HostCalls extends HostDouble {
   protected readonly machine: Machine;
   readonly #stage: Stage;
-  readonly #armed: Set<string>;
 
-  /** `armed`: the nodes whose watchdog this controller has armed since it connected. */
-  constructor(stage: Stage, node: string, armed = new Set<string>()) {
+  constructor(stage: Stage, node: string) {
     super();
-    this.#armed = armed;
     this.#stage = stage;
     this.machine = stage.machine(node);
   }
@@ -57,19 +54,12 @@ export abstract class HostCalls extends HostDouble {
     const hadWatchdog = hasWatchdog(node);
     if (lease !== undefined) renew(machine, lease, { askedAt, now });
     const mayArm = lease !== undefined && lease.seconds > 0 && lease.epoch >= machine.epoch;
-    if (mayArm && !hadWatchdog) this.#arm();
+    if (mayArm && !hadWatchdog) restartWatchdog(node);
     if (mayArm) notePromise(node, lease);
     machine.leavingSeenAt = now;
     const view = hostView(this.#stage, machine.name, units);
-    // Each new adapter arms the node. An older script then restarts its watchdog, and the view has the previous promise.
-    const isRestarted = !machine.stopsRedis && !this.#armed.has(machine.name);
-    if (mayArm && isRestarted && machine.leaving === undefined) this.#arm();
-    return view;
-  }
-
-  #arm(): void {
-    this.#armed.add(this.machine.name);
-    restartWatchdog(this.#stage.watchdogNode(this.machine.name));
+    const isUnsupported = view.state === 'answers' && !machine.isSupported;
+    return isUnsupported ? { ...view, isOutdated: true, isUnsupported } : view;
   }
 
   override startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
@@ -139,7 +129,7 @@ export abstract class HostCalls extends HostDouble {
       if (command === 'allowStop') machine.leaving = 'goes';
       if (command === 'expectAddress') this.#stage.expectAddress(machine.name);
       if (command === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);
-      if (command === 'stopReplaced') return this.#stopRedis({ sparesWorking: !machine.stopsRedis });
+      if (command === 'stopReplaced') return this.#stopRedis({ sparesWorking: false });
       return command === 'stopRedis' ? this.#stopRedis({ sparesWorking: true }) : done;
     };
     return this.send({ verb: command, epoch, apply });
@@ -174,16 +164,15 @@ export abstract class HostCalls extends HostDouble {
     return names.flatMap((name) => this.machine.units.get(name) ?? []);
   }
 
-  /** systemd stops the virtual IP only after the handover. Scripts after 0.5.0 release it themselves. */
+  /** systemd stops the virtual IP only after the handover. The command `stop` releases it itself. */
   #isStopQueued({ address }: SimUnit): boolean {
     return address !== undefined && this.machine.shutdown === 'handover';
   }
 
   /** A program that waits behind its gate is left there. */
   #stop(names: readonly string[]): Outcome {
-    const { units, outlastsShutdown: releasesAddress } = this.machine;
-    for (const unit of this.#units(names).filter(isPastGate))
-      if (!this.#isStopQueued(unit) || releasesAddress) beginStop(unit, this.#stage.now);
+    const { units } = this.machine;
+    for (const unit of this.#units(names).filter(isPastGate)) beginStop(unit, this.#stage.now);
     const left = names.filter((name) => isPastGate(units.get(name)));
     const stubborn = left.filter((name) => units.get(name)?.stubborn);
     if (stubborn.length > 0) return refused('UnitDoesNotStop', stubborn.join(', '));
@@ -193,7 +182,7 @@ export abstract class HostCalls extends HostDouble {
   #stopRedis({ sparesWorking }: { sparesWorking: boolean }): Outcome {
     const { now } = this.#stage;
     const server = this.#stage.server(this.machine.name);
-    // Reported even if it is refused below, because an older node script does not check.
+    // Reported even if it is refused below, since the controller has asked for it.
     this.endingRedis();
     // A Redis that works on its own machine is not stopped (deploy/node/redis.sh, works_here).
     const works = server.role === 'replica' ? server.link === 'up' : !isShut(server, now);

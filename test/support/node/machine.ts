@@ -44,8 +44,6 @@ export interface Machine {
    * stops queued. services: they stop, and only an SSH session that is open still answers.
    */
   shutdown?: 'handover' | 'services' | undefined;
-  /** false: its script is that of 0.5.0 or older, so a shutdown stops its watchdog first. */
-  outlastsShutdown: boolean;
   /** It shuts down: no program starts there any more. waits: its Redis waits for the other nodes. */
   leaving: 'waits' | 'goes' | undefined;
   /** When a controller last saw that. */
@@ -59,14 +57,11 @@ export interface Machine {
   copying: (Copy & { readonly doneAt: number }) | undefined;
   /** How long (ms) before its deadline the machine's watchdog acts. */
   readonly watchdogHaste: number;
-  /** undefined: it has the node script of c86ff7c. */
-  killAfterSeconds: number | undefined;
-  /** false: its script is older still, and any replica lifts its write fence. */
-  refusesAll: boolean;
-  /** false: its script is that of 0.3.0 or older, or it has no bash, so its watchdog has no waker. */
+  killAfterSeconds: number;
+  /** false: its script is an unsupported one. That may do anything, so its watchdog here does nothing at all. */
+  isSupported: boolean;
+  /** false: it has no bash, so its watchdog has no waker. */
   wakesFence: boolean;
-  /** false: its script is that of 0.4.0 or older. Its watchdog stops no Redis, and its waker ends without waking the fence. */
-  stopsRedis: boolean;
   /** Its watchdog cannot identify Redis, so it connects to no server. */
   findsNoRedis?: boolean;
   /** A controller may rely on its waker, which has not woken the fence since. */
@@ -85,15 +80,12 @@ export interface MachineOptions {
   readonly watchdogHaste: number;
   /** The programs wait behind gates on the standbys. */
   readonly isWarm?: boolean;
-  /** older: the node script of c86ff7c. oldest: of c05b4ec. previous: of 0.4.0. fast: killAfterSeconds is 2. Absent: usual. */
-  readonly watchdog?: 'oldest' | 'older' | 'previous' | 'usual' | 'fast';
-  /** With a usual or fast watchdog: the node script of 0.5.0. */
-  readonly stopsWatchdogFirst?: boolean;
+  /** noWaker: the node has no bash. fast: killAfterSeconds is 2. Absent: usual. */
+  readonly watchdog?: 'unsupported' | 'noWaker' | 'usual' | 'fast';
 }
 
 export function freshMachine(name: string, options: MachineOptions): Machine {
   const { units, watchdogHaste, isWarm, watchdog = 'usual' } = options;
-  const stopsRedis = watchdog === 'usual' || watchdog === 'fast';
   return {
     name,
     powered: true,
@@ -112,11 +104,9 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     copiesForMs: 0,
     copying: undefined,
     watchdogHaste,
-    killAfterSeconds: { oldest: undefined, older: undefined, previous: 3, usual: 3, fast: 2 }[watchdog],
-    refusesAll: watchdog !== 'oldest',
-    wakesFence: watchdog !== 'oldest' && watchdog !== 'older',
-    stopsRedis,
-    outlastsShutdown: stopsRedis && options.stopsWatchdogFirst !== true,
+    killAfterSeconds: watchdog === 'fast' ? 2 : 3,
+    isSupported: watchdog !== 'unsupported',
+    wakesFence: watchdog !== 'noWaker',
     fenceHeldUntil: 0,
     watchdogResumesAt: 0,
   };

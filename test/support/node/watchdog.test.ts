@@ -1,7 +1,6 @@
 // What the simulated watchdog loses with its connections. test/deploy/node-script has the same for the real one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { calm, simNodes } from '../world/sim-ports.ts';
 import { runLoop, settledGroup } from '../world/sim-steps.ts';
 import type { World } from '../world/world.ts';
 import { dropClients, endProcess, isShut, startProcess } from './server.ts';
@@ -55,15 +54,6 @@ for (const [how, end] of Object.entries({ restart: restartWatchdog, kill: killWa
     pass(world, 20);
     assert.deepEqual([runsPrograms(world), world.get('a').process], [false, 'stopped']);
   });
-
-  test(`with the script of 0.4.0, a ${how} of the watchdog at maxclients leaves the fence dormant`, async () => {
-    const { world } = await groupWithWatchdog();
-    world.host('a').stopsRedis = false;
-    world.get('a').isFull = true;
-    end(world.watchdogNode('a'));
-    isolate(world, 60);
-    assert.deepEqual([promises(world), refusesWrites(world), runsPrograms(world)], [false, false, false]);
-  });
 }
 
 test('after a kill of all its processes at maxclients, Redis is stopped before a promotion is due', async () => {
@@ -92,20 +82,6 @@ test('a killed watchdog is absent until systemd or a controller starts it again'
     await start();
     assert.equal(state(), 'armed');
   }
-});
-
-test('a new adapter restarts the watchdog of 0.4.0 with its first renewal, and reports the old promise', async () => {
-  const { world, status } = await groupWithWatchdog();
-  world.host('a').stopsRedis = false;
-  const host = simNodes(world, calm()).get('a')?.host ?? assert.fail();
-  const lease = { seconds: 15, epoch: status.epoch ?? 0 };
-  world.get('a').isFull = true;
-  const promised: boolean[] = [];
-  for (const options of [undefined, undefined, lease, lease]) {
-    const view = await host.observe(options);
-    promised.push(view.state === 'answers' && view.lease?.wakesFence === true);
-  }
-  assert.deepEqual(promised, [true, true, true, false]);
 });
 
 test('a controller keeps its connection at maxclients, and its successor has only the waker', async () => {

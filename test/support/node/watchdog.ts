@@ -35,12 +35,12 @@ export const hasWatchdog = ({ machine, now }: WatchdogNode): boolean =>
 function replaceWatchdog(node: WatchdogNode, startsAt: number): void {
   const { machine, server } = node;
   const { sampledAt, sampledId } = machine.watchdog;
-  if (machine.stopsRedis && hasWaker(node) && server.role === 'primary') {
+  if (hasWaker(node) && server.role === 'primary') {
     Object.assign(server.config, awakeFence);
     machine.hasPromised = false;
   }
   server.keptByWatchdog.clear();
-  machine.watchdog = { ...freshWatchdog(startsAt, sampledAt), ...(machine.stopsRedis && { sampledId }) };
+  machine.watchdog = { ...freshWatchdog(startsAt, sampledAt), sampledId };
   if (machine.suspended !== undefined) machine.suspended.resumeAt = undefined;
 }
 
@@ -84,13 +84,13 @@ const hasWaker = ({ machine, server }: WatchdogNode): boolean =>
 /** Over a new connection, or over the waker's. */
 const reachesRedis = (node: WatchdogNode): boolean =>
   node.machine.findsNoRedis !== true &&
-  (admits(node.server) || (node.machine.stopsRedis && hasWaker(node) && node.server.process === 'running'));
+  (admits(node.server) || (hasWaker(node) && node.server.process === 'running'));
 
 /** Its waker sees a primary at maxclients that refuses writes, and has no replica. */
 function isStranded(node: WatchdogNode): boolean {
-  const { machine, server, now } = node;
+  const { server, now } = node;
   const isHeard = [...server.acknowledgedAt.values()].some((at) => now < at + aloneAfterMs);
-  const isSeen = machine.stopsRedis && hasWaker(node) && isPrimary(server);
+  const isSeen = hasWaker(node) && isPrimary(server);
   return isSeen && server.isFull && !isHeard && isShut(server, now);
 }
 
@@ -118,9 +118,8 @@ export function renew(machine: Machine, lease: LeaseOptions, at: { askedAt: numb
     return;
   }
   if (lease.epoch < machine.epoch) return;
-  // The adapter arms no node that is leaving, and systemd refuses the unit of an older script during a shutdown.
-  const canArm =
-    machine.shutdown === undefined || (machine.outlastsShutdown && machine.leaving === undefined);
+  // The adapter arms no node that is leaving.
+  const canArm = machine.shutdown === undefined || machine.leaving === undefined;
   if (machine.leaseUntil === undefined && !canArm) return;
   const forMs = lease.seconds * 1000;
   const longUntil = machine.leaseUntil === undefined ? 0 : (machine.longLeaseUntil ?? 0);
@@ -148,17 +147,17 @@ const knowsItsRole = ({ machine, server }: WatchdogNode): boolean =>
   machine.units.size > 0 || server.savedRole.role === 'primary';
 
 export function leaseView(node: WatchdogNode): LeaseView {
-  const { leaseUntil, killAfterSeconds, refusesAll } = node.machine;
+  const { leaseUntil, killAfterSeconds, isSupported } = node.machine;
   if (leaseUntil === undefined || !hasWatchdog(node)) return { state: 'absent' };
   const isLong = node.now < (node.machine.longLeaseUntil ?? 0);
   const script = {
-    ...(node.machine.stopsRedis && { isLong }),
-    ...(refusesAll && { refusesAll }),
+    isLong,
+    ...(!isSupported && { script: 'unsupported' as const }),
     ...(hasWaker(node) && node.server.process === 'running' && { wakesFence: true }),
     ...(node.machine.findsNoRedis === true && { findsNoRedis: true }),
     ...(isStranded(node) && { isStranded: true }),
-    ...(node.machine.stopsRedis && knowsItsRole(node) && { stopsRedis: true }),
-    ...(killAfterSeconds !== undefined && { killAfterSeconds }),
+    ...(knowsItsRole(node) && { stopsRedis: true }),
+    killAfterSeconds,
   };
   if (node.now < leaseUntil || isLong) return { state: 'armed', ...script };
   return { state: isExtended(node) ? 'carryingOn' : 'expired', ...script };
@@ -170,6 +169,7 @@ export function runWatchdog(node: WatchdogNode): void {
   const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchdogHaste } = machine;
   if (leaseUntil === undefined || !hasWatchdog(node) || now < machine.watchdogResumesAt) return;
   connect(node, leaseUntil);
+  if (!machine.isSupported) return;
   if (hasWaker(node)) wakeFence(node);
   else keepPromise(node);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchdogHaste);
@@ -218,8 +218,7 @@ function keepPromise(node: WatchdogNode): void {
 
 function stopRedis(node: WatchdogNode): void {
   const { machine, server, now } = node;
-  if (!machine.stopsRedis || !machine.hasRedisUnit || server.isOutsideUnit || server.process !== 'running')
-    return;
+  if (!machine.hasRedisUnit || server.isOutsideUnit || server.process !== 'running') return;
   // The node goes by its start record, since Redis cannot be asked.
   if (server.savedRole.role !== 'primary' || !mayBeReplaced(node)) return;
   machine.stoppedRedis = server.incarnation;
@@ -246,12 +245,11 @@ function fenceSelf(node: WatchdogNode): void {
   // A controller that reaches Redis decides for itself.
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
-  if (machine.stopsRedis && !isClosed) noteRefusal(node);
-  if (!machine.refusesAll) server.config['min-replicas-to-write'] = fenceValues.fenced;
-  else if (!isClosed)
-    Object.assign(
-      server.config,
-      { 'min-replicas-to-write': String(watchdogFence) },
-      machine.wakesFence && awakeFence,
-    );
+  if (isClosed) return;
+  noteRefusal(node);
+  Object.assign(
+    server.config,
+    { 'min-replicas-to-write': String(watchdogFence) },
+    machine.wakesFence && awakeFence,
+  );
 }

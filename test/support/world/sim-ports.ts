@@ -41,10 +41,9 @@ export const calm = (): Meddling => ({
 export interface Sessions {
   /** The incarnation of the Redis to which it has a connection. */
   readonly connected: Map<string, number>;
-  readonly armed: Set<string>;
 }
 
-export const noSessions = (): Sessions => ({ connected: new Map(), armed: new Set() });
+export const noSessions = (): Sessions => ({ connected: new Map() });
 
 const unsent = refused('NotConnected', 'not connected');
 const sender = { from: { id: 0, name: '', onEnd: () => undefined }, by: '@' };
@@ -164,8 +163,8 @@ class DirectHost extends HostCalls {
   readonly #world: World;
   readonly #meddling: Meddling;
 
-  constructor(world: World, name: string, meddling: Meddling, { armed }: Sessions) {
-    super(world, name, armed);
+  constructor(world: World, name: string, meddling: Meddling) {
+    super(world, name);
     this.#world = world;
     this.#meddling = meddling;
   }
@@ -220,7 +219,7 @@ export function simNodes(world: World, meddling: Meddling, sessions = noSessions
           endpoint: { host: name, port: redisPort },
           ...firstAofNote(name),
           redis: new DirectRedis(world, name, meddling, sessions),
-          host: new DirectHost(world, name, meddling, sessions),
+          host: new DirectHost(world, name, meddling),
           fence: simFence(world, name, meddling),
         },
       ]),

@@ -131,14 +131,8 @@ export class World extends Stage {
     goOn(this.server(name), this.now);
   }
 
-  /** Whether the hosts have the node script of c05b4ec. */
-  set hasOldWatchdogs(isOld: boolean) {
-    for (const machine of this.machines.values()) {
-      machine.killAfterSeconds = isOld ? undefined : 3;
-      machine.refusesAll = !isOld;
-      machine.wakesFence = !isOld;
-      machine.stopsRedis = !isOld;
-    }
+  set hasUnsupportedScripts(isUnsupported: boolean) {
+    for (const machine of this.machines.values()) machine.isSupported = !isUnsupported;
   }
 
   /** `node install` brings a unit that the hosts did not have. */

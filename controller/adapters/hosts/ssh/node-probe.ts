@@ -174,7 +174,6 @@ function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const [word = '', , optionsHash, ...flags] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
-  const refusal = flags.includes('refuses-all') ? { refusesAll: true } : {};
   const waking = flags.includes('wakes-fence') ? { wakesFence: true } : {};
   const stranded = flags.includes('stranded') ? { isStranded: true } : {};
   const stop = flags.includes('stops-redis') ? { stopsRedis: true } : {};
@@ -184,5 +183,5 @@ function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const longFlag = flags.find((flag) => flag.startsWith('long='));
   const long = longFlag === undefined ? {} : { isLong: longFlag !== 'long=no' };
   if (optionsHash === undefined || optionsHash === '-') return { state };
-  return { state, optionsHash, ...waking, ...refusal, ...stranded, ...stop, ...search, ...long, ...kill };
+  return { state, optionsHash, ...waking, ...stranded, ...stop, ...search, ...long, ...kill };
 }

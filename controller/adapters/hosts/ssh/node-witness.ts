@@ -1,5 +1,5 @@
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
-import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { LeaseOptions } from '../../../ports/host.ts';
 import type { Deadline } from '../../time/deadline.ts';
@@ -9,6 +9,7 @@ import { type NodeProbe, parseProbe } from './node-probe.ts';
 import type { NodeScript } from './node-script.ts';
 import { isEpoch } from './script-args.ts';
 import type { ScriptReply } from './script-reply.ts';
+import { scriptSupport } from './supported-scripts.ts';
 import type { Unreached } from './transport/ssh-login.ts';
 
 export interface WitnessOptions {
@@ -53,8 +54,6 @@ export class NodeWitness {
   /** Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
-  /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
-  #needsUnits = false;
   /** Units that the script may report but not start or stop, as of the last probe. */
   #unitsNotSetUp: ReadonlySet<string> = new Set();
 
@@ -99,17 +98,19 @@ export class NodeWitness {
       return this.#view(first.probe, isDisarmed ? { state: 'absent' } : lease);
     }
     if (renewal === undefined) return this.#view(first.probe, lease);
-    const leasedUnits = this.setUp(this.#options.units);
-    const isTooOld = leasedUnits.length === 0 && this.#needsUnits && first.probe.isOutdated === true;
-    // An older script cannot start a watchdog on a machine that shuts down.
-    if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
-    const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
-    if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
+    // A machine that shuts down may start no unit.
+    if (first.probe.leaving !== undefined) return this.#view(first.probe, lease);
+    const command = this.#leaseCommand(renewal.lease);
+    const isCurrent = lease.state !== 'absent' && lease.optionsHash === command.optionsHash;
+    // An unsupported script might misread our options, so its watchdog is only renewed.
+    const needsArming = first.probe.isUnsupported !== true && !(isCurrent && this.#isArmedByUs);
+    if (needsArming) {
       const isArmed = await this.#armWithin(deadline, renewal, command);
       // This probe predates the arming. If the options changed, omit these fields, so the planner assumes the worst.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
-      const next = lease.optionsHash === command.optionsHash ? lease : slowest;
-      return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
+      const next = isCurrent ? lease : slowest;
+      const { script: _script, ...armed } = next;
+      return this.#view(first.probe, isArmed ? { ...armed, state: 'armed' } : next);
     }
     if (first.isRenewed || deadline.left === 0) return this.#view(first.probe, lease);
     // The first probe could not renew the lease, since the node's uptime was not known yet.
@@ -168,13 +169,30 @@ export class NodeWitness {
     this.#isLeaseLong = parsed.lease.isLong;
     const all = units.map((name) => parsed.units.find((unit) => unit.name === name) ?? refusedView(name));
     this.#unitsNotSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
-    const isCurrent = ['piped', this.#options.script.version].some((one) =>
-      reply.value.includes(`script ${one}`),
-    );
-    return {
-      probe: { ...parsed, units: all, ...(!isCurrent && { isOutdated: true }) },
-      isRenewed: lease.length > 0,
+    const version = reply.value.find((line) => line.startsWith('script '))?.slice('script '.length);
+    const support = scriptSupport(version, this.#options.script);
+    const script = support === 'unsupported' ? support : this.#doubtAbout(parsed.lease, version);
+    const probe: NodeProbe = {
+      ...parsed,
+      units: all,
+      lease: { ...parsed.lease, ...(parsed.lease.state !== 'absent' && script && { script }) },
+      ...(support !== 'current' && { isOutdated: true }),
+      ...(support === 'unsupported' && { isUnsupported: true }),
     };
+    return { probe, isRenewed: lease.length > 0 };
+  }
+
+  /** A watchdog goes on with the script that started it, which need not be the one that answers the probe. */
+  #doubtAbout({ optionsHash }: NodeProbe['lease'], version: string | undefined): LeaseView['script'] {
+    // An installed script reports the hash 0 if it has been replaced since the watchdog started.
+    if (version !== 'piped') return optionsHash === '0' ? 'unknown' : undefined;
+    // The hash covers the script that a controller has piped.
+    const { lease } = this.#options;
+    return lease && optionsHash === this.#leaseCommand(lease).optionsHash ? undefined : 'unknown';
+  }
+
+  #leaseCommand(options: WatchdogOptions): LeaseCommand {
+    return leaseCommand(options, this.setUp(this.#options.units), this.#options.script.version);
   }
 
   #leaseArgs({ requested, askedAt }: Renewal): string[] {
@@ -222,7 +240,6 @@ export class NodeWitness {
     const call = { verb: 'arm', args, input, limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, this.#deadline());
     if ('state' in asked) return false;
-    this.#needsUnits = asked.reply.kind === 'refused' && asked.reply.reason === 'InvalidArgument';
     if (asked.reply.kind !== 'done') return false;
     this.#isArmedByUs = true;
     return true;

@@ -4571,7 +4571,7 @@ spec:
                             description: Once the lease has expired, Redis refuses writes even if a replica outside the group acknowledges them
                             type: boolean
                           killAfterSeconds:
-                            description: "How long after the lease has expired the units are killed. Absent: an older node script, which may take longer"
+                            description: "How long after the lease has expired the units are killed. Absent: the node script is not supported, so the lease proves nothing"
                             type: number
                             minimum: 0
                           closing:

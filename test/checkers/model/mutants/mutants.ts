@@ -175,7 +175,7 @@ export const mutants: readonly Mutant[] = [
     name: 'forgets that a replica has extended the lease',
     breaks: 'S1',
     world: after(2, ['cut @host-a', 'pull a'], alone),
-    mutation: { 'lease-extension': '$isOld ? $alone : $heard -> $isOld ? $alone : 0' },
+    mutation: { 'lease-extension': '0' },
   },
   {
     name: 'trusts a fence on record after the node was back',
@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'relies on a dormant write fence that no watchdog can wake',
     breaks: 'S3',
-    world: after(1, ['pull a'], { ...alone, writes: 1, olderScript: true }),
+    world: after(1, ['pull a'], { ...alone, writes: 1, lacksWaker: true }),
     mutation: { 'dormant-if-watched': 'true', 'fence-waker': 'true' },
   },
   {

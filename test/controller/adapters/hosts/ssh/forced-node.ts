@@ -1,4 +1,5 @@
 import { type Answer, say } from './ssh-server.ts';
+import { stubScript } from './ssh-stage.ts';
 
 export const bootId = '0b8b9d6c-52a5-4e5a-9f6b-0d9d3a0f6c11';
 
@@ -7,6 +8,8 @@ export interface NodeState {
   epoch: number;
   /** `STATE UNTIL TERMS` */
   lease: string;
+  /** The hash of its script; absent: that of the controller's. */
+  script?: string;
   /** The version of the protocol that its script speaks; absent: the present one. */
   readonly protocol?: number;
 }
@@ -42,6 +45,7 @@ export function healthy(state: NodeState, args: readonly string[]): string {
     `epoch ${state.epoch}`,
     'disk 1000000',
     `lease ${state.lease}`,
+    `script ${state.script ?? stubScript.version}`,
   ];
   const units = names.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
   return [...facts, ...units, 'done'].join('\n');

@@ -3,12 +3,11 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { NodeScript } from '../../../../../controller/adapters/hosts/ssh/node-script.ts';
 import { Secret } from '../../../../../controller/ports/secret.ts';
 import { until } from '../../../../support/redis/until.ts';
-import { bootId, forcedNode, healthy, type NodeState, shown } from './forced-node.ts';
+import { bootId, forcedNode, type NodeState, shown } from './forced-node.ts';
 import { newKey, say } from './ssh-server.ts';
-import { hostAt, startServer } from './ssh-stage.ts';
+import { hostAt, startServer, stubScript } from './ssh-stage.ts';
 
 const fresh = (): NodeState => ({ uptime: 1000, epoch: 3, lease: 'absent - -' });
 const options = { seconds: 15, epoch: 3 };
@@ -343,26 +342,20 @@ test('the lease is armed by the first look, renewed by the next ones, and never 
   assert.ok(view.state === 'answers' && view.lease?.state === 'armed');
 });
 
-test('a script that arms no watchdog without units is asked once, and again after its update', async (context) => {
-  const state = fresh();
-  let isUpdated = false;
-  const script = new NodeScript('# another text');
-  const answer = forcedNode(state, (args) => {
-    if (!isUpdated) return args[0] === 'arm' ? 'refused InvalidArgument arm needs more words' : undefined;
-    return args[0] === 'observe' ? `script ${script.version}\n${healthy(state, args)}` : undefined;
+test('an unsupported script has its lease renewed, and gets no watchdog until it is updated', async (context) => {
+  const state: NodeState = { ...fresh(), lease: 'armed 1001.00 abc kills-after=3', script: 'another' };
+  const server = await startServer(context, { answer: forcedNode(state) });
+  const host = hostAt(context, server.login(), { lease: leaseOptions });
+  assert.partialDeepStrictEqual(await host.observe(options), {
+    isUnsupported: true,
+    lease: { script: 'unsupported' },
   });
-  const server = await startServer(context, { answer });
-  const lease = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
-  const host = hostAt(context, server.login(), { lease, script, units: [] });
-  const probe = async () => {
-    const view = await host.observe(options);
-    assert.ok(view.state === 'answers', inspect(view));
-    return [view.lease?.state, server.commands.filter((command) => command.includes(' arm ')).length];
-  };
-  await probe();
-  assert.deepEqual(await probe(), ['absent', 1]);
-  isUpdated = true;
-  assert.deepEqual(await probe(), ['armed', 2]);
+  assert.match(state.lease, /^armed 101[45]\.\d\d abc /);
+  Object.assign(state, { lease: 'armed 1015.00 0 kills-after=3', script: undefined });
+  assert.partialDeepStrictEqual(await host.observe(), { lease: { script: 'unknown' } });
+  const view = await host.observe(options);
+  assert.deepEqual(view.state === 'answers' && view.lease, { state: 'armed' });
+  assert.equal(server.commands.filter((command) => command.includes(' arm ')).length, 1);
 });
 
 test('after a long pause the time of the node is asked for before the lease is renewed', async (context) => {
@@ -468,7 +461,13 @@ for (const [which, isOlder] of [
       if (args[0] !== 'observe' || isOlder) return refusal;
       const units = ['redis-server.service', 'bot.service', 'second.service'];
       const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
-      const facts = [`boot ${bootId}`, 'uptime 1000.00', 'epoch 3', `lease ${state.lease}`];
+      const facts = [
+        `boot ${bootId}`,
+        'uptime 1000.00',
+        'epoch 3',
+        `lease ${state.lease}`,
+        `script ${stubScript.version}`,
+      ];
       return [...facts, 'not-set-up second.service', ...blocks, 'done'].join('\n');
     });
     const server = await startServer(context, { answer });

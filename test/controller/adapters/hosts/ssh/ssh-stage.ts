@@ -5,7 +5,7 @@ import type { SshLogin } from '../../../../../controller/adapters/hosts/ssh/tran
 import { SshServer, type SshServerOptions } from './ssh-server.ts';
 
 /** A script that does as the protocol says and nothing else. */
-const scriptText = "echo 'understudy-node 2'\necho done\n";
+export const stubScript = new NodeScript("echo 'understudy-node 2'\necho done\n");
 
 /** A server that is gone with the test. */
 export async function startServer(context: TestContext, options: SshServerOptions = {}): Promise<SshServer> {
@@ -22,7 +22,7 @@ export function hostAt(
 ): SshHost {
   const host = new SshHost({
     login,
-    script: new NodeScript(scriptText),
+    script: stubScript,
     group: 'quantshift',
     units: ['bot.service', 'second.service'],
     redisUnit: 'redis-server.service',
