@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import type { Answer } from '../../../../controller/adapters/redis/answers.ts';
 import { ServerProbe } from '../../../../controller/adapters/redis/probe/server-probe.ts';
+
+// The list of all settings is read by the clock, and these tests count commands.
+mock.method(performance, 'now', () => 0);
 
 const info = `redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:${'a'.repeat(40)}\r\nloading:0\r\nrole:master\r\nmaster_replid:${'b'.repeat(40)}\r\nmaster_repl_offset:5\r\n`;
 const config: Readonly<Record<string, string>> = { 'replica-priority': '90', maxmemory: '0', save: '' };
