@@ -12,11 +12,19 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
+import {
+  asBelied,
+  isBelied,
+  type ReportedOff,
+  readingAfter,
+  reportedOnSince,
+} from '../facts/power-reading.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, hasPowerOffActed, powerOf, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
 import { withCheckDuration } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
+type FenceReportingOff = FenceMemory & { readonly power: ReportedOff };
 
 export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | undefined {
   const steps: readonly Step[] = [
@@ -51,19 +59,20 @@ function aliveAt(group: GroupFacts, node: NodeFacts): number {
 function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall }: GroupFacts): boolean {
   if (host.state !== 'none')
     return host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
-  const { order, claim, onSince = Number.POSITIVE_INFINITY } = fence;
+  const { order, claim, power } = fence;
   if (order === undefined || data === undefined) return false;
+  const onSince = reportedOnSince(power) ?? Number.POSITIVE_INFINITY;
   const hasStayedOn = claim === undefined && onSince <= instantOf(wall, order.time);
   return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
 }
 
 /** Drops an `order` past its deadline or after a boot. A sign of life disputes an "off"; a reply ends the proof. */
 const withLiveness: Step = (fence, node, group) => {
-  const { order, offSince } = fence;
+  const { order, power } = fence;
   const hasExpired = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
   const current = hasExpired || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
-  const isDisproved = offSince !== undefined && aliveAt(group, node) >= offSince;
-  const doubted = isDisproved ? { ...current, beliedAt: fence.beliedAt ?? group.begunAt } : current;
+  const isDisproved = power?.answer === 'off' && aliveAt(group, node) >= power.since;
+  const doubted = isDisproved ? { ...current, power: asBelied(power, group.begunAt) } : current;
   if (!isResponsive(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
   const cleared = {
@@ -81,15 +90,14 @@ const withAnswer: Step = (fence, node, group) => {
   const reply = group.reports.fences?.[node.name];
   if (reply === undefined) return fence;
   const { outcome } = reply;
-  const answer = powerOf(outcome);
-  if (answer === 'off') return withOffAnswer({ ...fence, answer, onSince: undefined }, reply, node, group);
-  const onSince = answer === 'on' ? (fence.onSince ?? reply.answeredAt) : undefined;
-  const noted = { ...fence, answer, onSince, offSince: undefined, beliedAt: undefined };
-  if (answer === 'on')
+  const power = readingAfter(fence.power, powerOf(outcome), reply.answeredAt);
+  if (power.answer === 'off') return withOffAnswer({ ...fence, power }, reply, node, group);
+  const noted = { ...fence, power };
+  if (power.answer === 'on')
     return isFenceInUse(node) || (fence.state === 'Wrong' && isResponsive(node)) ? asWorking(noted) : noted;
   // The hypervisor of a drained standby may be rebooting, and no failover needs that fence meanwhile.
   if (node.isDrained && node.name !== group.status.currentPrimary) return noted;
-  const isFailing = isFenceInUse(node) && (fence.answer === 'none' || fence.state === 'Failing');
+  const isFailing = isFenceInUse(node) && (fence.power?.answer === 'none' || fence.state === 'Failing');
   return isFailing && outcome.kind !== 'done'
     ? { ...noted, state: 'Failing', message: outcome.message }
     : noted;
@@ -98,7 +106,8 @@ const withAnswer: Step = (fence, node, group) => {
 /** Tracks whether the controller powered the machine off (`offByOrder`), since only then may it power it on again. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const reply = reports.fences?.[node.name];
-  const { answer, order, unreachableSince, endedAt = 0 } = fence;
+  const { power, order, unreachableSince, endedAt = 0 } = fence;
+  const answer = power?.answer;
   if (reply === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
   const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && reply.askedAt >= unreachableSince };
   if (order !== undefined) return withPowerSeen(noted, node);
@@ -114,18 +123,17 @@ const asWorking = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Work
  * Applies an "off" reply. A machine may boot right after one, so only a node alive between two proves the fence wrong.
  */
 function withOffAnswer(
-  fence: FenceMemory,
+  fence: FenceReportingOff,
   { askedAt, answeredAt }: FenceAnswer,
   node: NodeFacts,
   group: GroupFacts,
 ): FenceMemory {
-  const offSince = fence.offSince ?? answeredAt;
-  const noted = { ...fence, offSince };
+  const { power } = fence;
   // safeguard: lying-fence
-  if (fence.beliedAt !== undefined && fence.beliedAt <= askedAt) return asWrong(noted, node, group);
+  if (power.beliedAt !== undefined && power.beliedAt <= askedAt) return asWrong(fence, node, group);
   const claimed: FenceMemory =
-    (fence.order ?? fence.failure) === undefined ? noted : { ...noted, claim: claimOf(fence, answeredAt) };
-  if (aliveAt(group, node) >= offSince) return { ...claimed, beliedAt: fence.beliedAt ?? group.begunAt };
+    (fence.order ?? fence.failure) === undefined ? fence : { ...fence, claim: claimOf(fence, answeredAt) };
+  if (aliveAt(group, node) >= power.since) return { ...claimed, power: asBelied(power, group.begunAt) };
   return isFenceInUse(node) ? asWorking(claimed) : claimed;
 }
 
@@ -139,9 +147,9 @@ function lastReplyIfDown(node: NodeFacts): number | undefined {
 }
 
 /** Marks a fence that called a running node "off" as `Wrong`, or as `Misdirected` if another node went down then. */
-function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
+function asWrong(fence: FenceReportingOff, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isFenceInUse(node)) return fence;
-  const since = (fence.offSince ?? 0) - shutdownMs;
+  const since = fence.power.since - shutdownMs;
   // The fence probably watches that other node, and would seem to work again once that node is back.
   const realTarget = othersThan(nodes, node).find((other) => (lastReplyIfDown(other) ?? since) > since);
   if (realTarget !== undefined)
@@ -172,7 +180,7 @@ const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
   if (order === undefined || off !== undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
   const isOffByOwnFence = (other: NodeFacts): boolean =>
-    other.powerFence?.answer === 'off' &&
+    other.powerFence?.power?.answer === 'off' &&
     (lastReplyIfDown(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
   // Probes miss the downtime of a node that is back quickly, or that this controller runs on.
   const hasRestarted = ({ name, data }: NodeFacts): boolean =>
@@ -193,7 +201,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;
   // safeguard: off-but-alive
-  if (!isBelieved || fence.beliedAt !== undefined || aliveAt(group, node) >= claim.at) return fence;
+  if (!isBelieved || isBelied(fence.power) || aliveAt(group, node) >= claim.at) return fence;
   if (replicasHearing(group, node).length > 0) return { ...fence, claim };
   const proved = { ...fence, off: claim.proof, recheck: undefined, failure: undefined };
   // The proof holds at once, but only the command's outcome shows who powered the machine off.

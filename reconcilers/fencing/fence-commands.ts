@@ -12,6 +12,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
 import { awaitsPowerOff, isResponsive } from '../facts/power-fence.ts';
+import type { PowerReading } from '../facts/power-reading.ts';
 import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, worded } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
@@ -117,7 +118,7 @@ export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory
 });
 
 /** Translates the outcome of a power status query (`FencePort.isOff`). `none`: the query failed. */
-export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemory['answer']> {
+export function powerOf(outcome: FenceAnswer['outcome']): PowerReading['answer'] {
   if (outcome.kind === 'done') return 'off';
   return outcome.kind === 'refused' && outcome.reason === 'FenceNotConfirmed' ? 'on' : 'none';
 }

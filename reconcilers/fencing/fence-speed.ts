@@ -18,7 +18,7 @@ const timeoutMsOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ??
 /** Notes a successful power check. A slow one sets `wasSlow`; a second in a row sets `slowSeconds`, for the finding. */
 export function withCheckDuration(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
   const check = group.reports.fences?.[node.name];
-  if (check === undefined || fence.answer === 'none') return fence;
+  if (check === undefined || fence.power?.answer === 'none') return fence;
   const [tookMs, limitMs] = [check.answeredAt - check.askedAt, timeoutMsOf(node)];
   if (callsPerPowerOff * tookMs <= limitMs) {
     const slowSeconds = callsToClear * tookMs <= limitMs ? undefined : fence.slowSeconds;

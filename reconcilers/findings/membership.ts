@@ -3,6 +3,7 @@ import { sharedName } from '../facts/causes/shared-name.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { addressText, isSameAddress } from '../facts/replication/replication-addresses.ts';
+import { inSyncSince } from '../facts/replication/sync-state.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -35,7 +36,8 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
   // A listed pod also announces itself until it is set up. So wait until every replica has been in sync for that long.
   const isSettled =
     nodes.every(
-      ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,
+      ({ primary, memory }) =>
+        primary !== undefined || now - (inSyncSince(memory.sync) ?? now) >= announcementMs,
     ) && nodes.some(({ replica }) => replica !== undefined);
   if (nodes.some(({ data }) => data?.hasUnlistedPod === true) && isSettled)
     findings.push(

@@ -1,8 +1,10 @@
 /** Decides when a power fence switches an unreachable node off, and when it only queries the power state. */
+
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { lastSeenOf } from '../facts/last-seen.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
+import { reportedOnSince } from '../facts/power-reading.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { isUnreachable } from './switched-off.ts';
 
@@ -77,7 +79,7 @@ export function overduePowerOffs({ nodes, now }: GroupFacts, primary: NodeFacts)
   const isOverdue = ({ powerFence, memory }: NodeFacts): boolean =>
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&
-    now - (powerFence.onSince ?? now) >= bootedMs;
+    now - (reportedOnSince(powerFence.power) ?? now) >= bootedMs;
   // Without host access, a Redis that times out may be frozen, while a refused connection shows that the machine runs.
   const mayBeFrozen = (node: NodeFacts): boolean =>
     node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);

@@ -49,7 +49,7 @@ function nextStepAdvice(node: NodeFacts, fence: FenceSpec): Advice {
 
 const isBooting = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' &&
-  node.powerFence?.answer === 'on' &&
+  node.powerFence?.power?.answer === 'on' &&
   node.memory.switchedOnAt !== undefined &&
   !powerOnFailed(node);
 
@@ -107,7 +107,9 @@ export function switchOn({ status, nodes, now }: GroupFacts, primary: NodeFacts)
 export function switchedOffBy({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): NodeFacts | undefined {
   const hit = node.powerFence?.hit;
   if (hit?.byOrder !== true) return undefined;
-  return nodes.find(({ name, powerFence }) => name === hit.node && powerFence?.answer === 'off') ?? node;
+  return (
+    nodes.find(({ name, powerFence }) => name === hit.node && powerFence?.power?.answer === 'off') ?? node
+  );
 }
 
 /** Switches on the nodes that a power-off command has hit by mistake, whatever else is going on. */

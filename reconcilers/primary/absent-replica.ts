@@ -1,9 +1,11 @@
 /** Delays a failover for an unreachable replica, which may be the only one that confirmed a write to WAIT 1. */
+
 import { replicaWaitSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { lastSeenOf, lastSeenOnRecord } from '../facts/last-seen.ts';
 import type { Confirmed } from '../facts/memory.ts';
 import { acknowledging, type PrimaryView } from '../facts/observation.ts';
+import { behindSince } from '../facts/replication/sync-state.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { hasExited } from '../fencing/unreplicated-writes.ts';
 import { type History, isOnlyProtocol } from '../lineage/history.ts';
@@ -33,7 +35,7 @@ export function confirmedNow(group: GroupFacts, node: NodeFacts): Confirmed | un
 function mayAcknowledge(group: GroupFacts, node: NodeFacts, source: NodeFacts, view: PrimaryView): boolean {
   const { nodes, now } = group;
   if (node.data !== undefined)
-    return node.hearsPrimary || now - (node.memory.outOfSyncSince ?? now) < reconnectMs;
+    return node.hearsPrimary || now - (behindSince(node.memory.sync) ?? now) < reconnectMs;
   if (hasExited(node)) return false;
   const { host, port } = node.spec?.redis ?? {};
   const listed = view.replicas.find((one) => one.host === host && one.port === port);

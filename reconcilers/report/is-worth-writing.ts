@@ -98,8 +98,8 @@ function isOtherwiseSteady(
  */
 function hasStalledStandby(before: Status, { nodes, now }: GroupFacts): boolean {
   return nodes.some(({ name, memory, redis, replica }) => {
-    const { inSyncSince, lostSyncAt: lostAt } = memory;
-    if (inSyncSince !== undefined || lostAt === undefined || now - lostAt >= stallGraceMs) return false;
+    const { sync, lostSyncAt: lostAt } = memory;
+    if (sync?.state === 'inSync' || lostAt === undefined || now - lostAt >= stallGraceMs) return false;
     const wasInSync = before.nodes?.some((node) => node.name === name && node.inSync === true) === true;
     return wasInSync && (redis.state === 'silent' || replica !== undefined);
   });

@@ -92,7 +92,7 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
   const latest = lastingPosition(memory, currentPrimary);
   if (latest === undefined || latest.replicationId !== stored?.replicationId) return undefined;
   if (!isOutdatedAtExit(stored, latest)) return undefined;
-  const isSynced = Object.values(memory.nodes).some(({ inSyncSince }) => inSyncSince !== undefined);
+  const isSynced = Object.values(memory.nodes).some(({ sync }) => sync?.state === 'inSync');
   return { ...status, primaryLastSeen: withSyncedOffset(latest, stored, isSynced) };
 }
 

@@ -107,15 +107,6 @@ const cases: readonly (readonly [
     'redisDownSince',
     undefined,
   ],
-  ['a standby is in sync from the first look that shows it', {}, 'ct101', 'inSyncSince', 0],
-  ['a standby stays in sync', { ct101: known({ inSyncSince: before(9) }) }, 'ct101', 'inSyncSince', 9],
-  [
-    'a standby that loses its link has to begin again',
-    { ct101: { redis: replicaOf('ct100', { link: 'down' }), ...known({ inSyncSince: before(9) }) } },
-    'ct101',
-    'inSyncSince',
-    undefined,
-  ],
   [
     'a node that every other one has left is alone',
     { ct101: { redis: primaryView() } },
@@ -136,6 +127,29 @@ for (const [what, nodes = {}, name, field, seconds] of cases)
   test(what, () => {
     const found = noteProbe({ ...groupOf({ nodes }), begunAt }).nodes[name]?.[field];
     assert.equal(typeof found === 'number' ? (now - found) / 1000 : found, seconds);
+  });
+
+const inSync = { state: 'inSync', since: before(9) } as const;
+const unlinked = { redis: replicaOf('ct100', { link: 'down' }) };
+
+const syncCases: readonly (readonly [string, (typeof cases)[number][1], NodeMemory['sync']])[] = [
+  ['a standby is in sync from the first look that shows it', {}, { state: 'inSync', since: now }],
+  ['a standby stays in sync', { ct101: known({ sync: inSync }) }, inSync],
+  [
+    'a standby that loses its link has to begin again',
+    { ct101: { ...unlinked, ...known({ sync: inSync }) } },
+    { state: 'behind', since: now },
+  ],
+  [
+    'a standby is not behind a primary that has crashed',
+    { ct100: crashed, ct101: { ...unlinked, ...known({ sync: inSync }) } },
+    undefined,
+  ],
+];
+
+for (const [what, nodes = {}, sync] of syncCases)
+  test(what, () => {
+    assert.deepEqual(noteProbe({ ...groupOf({ nodes }), begunAt }).nodes.ct101?.sync, sync);
   });
 
 test('a probe that the controller delayed does not date the silence back to its start', () => {

@@ -347,7 +347,7 @@ class KeyWriter {
     if (off !== undefined) this.#put('o', off);
     if (fence.recheck !== undefined) this.#put('r', fence.recheck);
     if (endedAt === this.#state.world.now) this.#put('e');
-    if (fence.offSince !== undefined) this.#put('s', fence.beliedAt === undefined ? 0 : 1);
+    if (fence.power?.answer === 'off') this.#put('s', fence.power.beliedAt === undefined ? 0 : 1);
   }
 
   #memory(): void {

@@ -6,7 +6,7 @@ import { groupOf, now, primaryView } from '../group-of.ts';
 test('an unlisted pod is reported only once it cannot be a node that has just joined', () => {
   const reasons = (inSyncMs: number) => {
     const ct100 = { redis: primaryView({ hasUnlistedPod: true }) };
-    const ct101 = { memory: { inSyncSince: now - inSyncMs } };
+    const ct101 = { memory: { sync: { state: 'inSync', since: now - inSyncMs } as const } };
     return membershipFindings(groupOf({ nodes: { ct100, ct101 } })).map(({ reason }) => reason);
   };
   assert.deepEqual([reasons(12_000), reasons(20_000)], [[], ['PodNotListed']]);

@@ -74,7 +74,10 @@ const alone = primaryView({ config: { 'min-replicas-to-write': fenceValues.off }
 
 const down = { redis: { state: 'refused' }, host: machine('stopped') } as const;
 
-const downFor = (seconds: number) => ({ ...down, memory: { outOfSyncSince: Date.parse(ago(seconds)) } });
+const downFor = (seconds: number) => ({
+  ...down,
+  memory: { sync: { state: 'behind', since: Date.parse(ago(seconds)) } as const },
+});
 
 const stops: readonly (readonly [string, GroupOptions, readonly string[]])[] = [
   [

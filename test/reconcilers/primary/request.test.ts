@@ -9,7 +9,9 @@ const spec = { primary: 'ct101' };
 /** ct101 was asked for before, and a failover made ct100 primary. */
 const failedOver = { lastRequestedPrimary: 'ct101' };
 const automatic = { ...spec, failback: { policy: 'Automatic', stableSeconds: 30 } } as const;
-const inSyncFor = (seconds: number) => ({ ct101: { memory: { inSyncSince: now - seconds * 1000 } } });
+const inSyncFor = (seconds: number) => ({
+  ct101: { memory: { sync: { state: 'inSync', since: now - seconds * 1000 } as const } },
+});
 const attempt = (change: Partial<FailedAttempt>) => ({
   failedAttempt: {
     to: 'ct101',
