@@ -31,6 +31,7 @@ import { primaryMarksNow } from './facts/replication/primary-marks.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { savedPositionNow } from './facts/replication/saved-position.ts';
 import { isPersistent } from './facts/replication/server-abilities.ts';
+import { syncAfter } from './facts/replication/sync-state.ts';
 import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/observed-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
@@ -111,7 +112,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const others = othersThan(nodes, node);
   const isHostHeard = host.state === 'answers' || host.state === 'none';
   const isSynced = primary !== undefined && node.inSyncWith === primary;
-  const isBehind = !isSynced && others.some((other) => other.name === primary && other.primary !== undefined);
+  const hasPrimary = others.some((other) => other.name === primary && other.primary !== undefined);
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
   const evidence = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
@@ -167,10 +168,9 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     confirmed: confirmedNow(group, node),
     primaryMarks: primaryMarksNow(group, node),
     savedPosition: savedPositionNow(group, node),
-    inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
-    outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,
+    sync: syncAfter(before.sync, { isSynced, hasPrimary }, now),
     diskFailingSince: node.primary?.diskFailing === true ? (before.diskFailingSince ?? now) : undefined,
-    lostSyncAt: !isSynced && before.inSyncSince !== undefined ? now : before.lostSyncAt,
+    lostSyncAt: !isSynced && before.sync?.state === 'inSync' ? now : before.lostSyncAt,
     failingPin: failingPinNow(group, node),
     aloneSince: isAlone ? (before.aloneSince ?? now) : undefined,
     replicaContact: replicaContactNow(node, others, now),

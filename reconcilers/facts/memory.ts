@@ -11,12 +11,14 @@ import type { KeyCounts } from '../lineage/key-collapse.ts';
 import type { Run } from '../lineage/run.ts';
 import type { UsersOfServer } from './clients/locked-out.ts';
 import type { ServerView, WriteBlock } from './observation.ts';
+import type { PowerReading } from './power-reading.ts';
 import type { WitnessMemory } from './process-evidence.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
 import type { LoadedCode, RehearsalMemory } from './programs/rehearsal.ts';
 import type { UnitFailure, UnitRun } from './programs/unit-run.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import type { ClosedData, Preserving } from './replication/preserving.ts';
+import type { SyncState } from './replication/sync-state.ts';
 
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
 export interface Progress {
@@ -181,22 +183,14 @@ export interface FenceMemory extends PowerFence {
   readonly off?: OffProof | undefined;
   /** The query that rechecked the proof before a promotion has ended. `on`: it found the machine on again. */
   readonly recheck?: 'ended' | 'on' | undefined;
-  /** The result of the last periodic power check. */
-  readonly answer?: 'on' | 'off' | 'none' | undefined;
+  /** The result of the periodic power checks. Absent before the first. */
+  readonly power?: PowerReading | undefined;
   /** The last successful check was so slow that a power-off might time out. */
   readonly wasSlow?: true | undefined;
-  /** Since when (ms) every answer was "on". */
-  readonly onSince?: number | undefined;
   /** When (ms) the first probe began that found the node's machine unreachable. */
   readonly unreachableSince?: number | undefined;
   /** The last check reported "on", and began after the machine had become unreachable. */
   readonly isOnWhileUnreachable?: boolean | undefined;
-  /**
-   * Since when (ms) every answer was "off". `beliedAt`: when the node was seen alive despite that, so the
-   * fence may lie.
-   */
-  readonly offSince?: number | undefined;
-  readonly beliedAt?: number | undefined;
 }
 
 /** A pod whose Redis gives no usable answer. */
@@ -266,9 +260,7 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly confirmed?: Confirmed | undefined;
   readonly primaryMarks?: readonly PrimaryMark[] | undefined;
   readonly savedPosition?: SavedPosition | undefined;
-  readonly inSyncSince?: number | undefined;
-  /** Since when (ms) it has been out of sync with a primary that answers. */
-  readonly outOfSyncSince?: number | undefined;
+  readonly sync?: SyncState | undefined;
   /** Since when (ms) it has been a primary that cannot save. */
   readonly diskFailingSince?: number | undefined;
   readonly lostSyncAt?: number | undefined;

@@ -6,6 +6,7 @@ import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { behindSince } from '../facts/replication/sync-state.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { withoutWording, worded, wordingOf } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
@@ -172,7 +173,7 @@ function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   const areProgramsDown =
     programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));
   return othersThan(nodes, primary).every((node) => {
-    const awayMs = observedMs(group, node.memory.outOfSyncSince ?? now);
+    const awayMs = observedMs(group, behindSince(node.memory.sync) ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
     return node.isDrained || (isAway && areProgramsDown) || awayMs >= standbyWaitMs;

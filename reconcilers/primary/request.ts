@@ -3,6 +3,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { hasAbortedRollout, isLeftByRollout } from '../facts/programs/rolling-out.ts';
+import { inSyncSince } from '../facts/replication/sync-state.ts';
 import { epochOf } from '../facts/situation.ts';
 import { windowOpensAt } from '../facts/time/window-opening.ts';
 import { Reason } from '../reasons.ts';
@@ -47,7 +48,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   if (isFailbackManual(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (nodeOf(group, to).isDrained) return undefined;
-  const syncedAt = memory.nodes[to]?.inSyncSince;
+  const syncedAt = inSyncSince(memory.nodes[to]?.sync);
   const isStable = syncedAt !== undefined && now - syncedAt >= spec.failback.stableSeconds * 1000;
   return spec.failback.policy === 'Automatic' && isStable && failbackWait(group) === undefined
     ? { kind: 'Failback', to, cause: Reason.FailbackPolicy }
