@@ -4,6 +4,7 @@ import { Database } from '../../../../adapters/stores/postgres/database.ts';
 import { readGroupRows } from '../../../../adapters/stores/postgres/group-rows.ts';
 import { membersIn } from '../../../../adapters/stores/postgres/roster.ts';
 import { rowOf } from '../../../../adapters/stores/postgres/stored-groups.ts';
+import { ownVersion } from '../../../../ports/own-version.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { usingTable } from '../../../access/database/database-view.ts';
 import type { Change } from '../changes.ts';
@@ -14,9 +15,21 @@ const startSeconds = 60;
 const peerRecoveryMs = 15_000;
 
 const inspectScript = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
+  echo "Version=$(understudy --version 2>/dev/null)"
   started=$(systemctl show -P ExecMainStartTimestamp ${service})
   [ -z "$started" ] || [ -z "$(find ${optionsFile} -newerct "$started" 2>/dev/null)" ] || echo outdated
   if grep -qsE 'kind: *FailoverGroup' /var/lib/understudy-controller/*.y*ml; then echo groups; fi`;
+
+/** Throws UnderstudyError for an older controller: it may lead, and would not know the safeguards of what setup changes. */
+function checkVersion({ name }: Machine, facts: readonly string[]): void {
+  const [, version] = /^Version=(\d\S*)$/m.exec(facts.join('\n')) ?? [];
+  const own = ownVersion();
+  if (version === undefined || version.localeCompare(own, 'en', { numeric: true }) >= 0) return;
+  throw new UnderstudyError(
+    'BadUsage',
+    `${name} has Understudy ${version}, whose controller may lead, and is older than this command. Nothing was changed. Install ${own} there, and then run this command again.`,
+  );
+}
 
 /** Plans to start each node's service on the database. `moving`: the machine whose group file is imported first. */
 export async function nodeServiceChanges(
@@ -33,6 +46,7 @@ export async function nodeServiceChanges(
         'BadUsage',
         `${node.name} has no ${service}. Nothing was changed. Install the understudy package there.`,
       );
+    checkVersion(node, facts);
     const current = (await readFiles(node, [serviceDatabaseFile])).get(serviceDatabaseFile);
     if (facts.includes('groups') && node !== moving && current === undefined)
       throw new UnderstudyError(
