@@ -94,7 +94,7 @@ const slow: readonly string[] = [
   'reconcilers/{primary/hung-programs,report/primary-observation,requests/exclusions,rollout/rollout}',
   'reconcilers/{drill/drill,facts/{members,open-port}}',
   'checkers/simulator/fence-rule',
-  'compat/{chart,database,requests,stored/{git,journal,older-files,parts,shared-database}}',
+  'compat/{chart,database,requests,stored/{git,journal,mixed-controllers,older-files,parts,shared-database}}',
   'checkers/{advice/{fences,lived-in,on-redis},crash-points/crash-points}',
   'controller/{commands/{access/postgres-commands,git/{commits-that-move,follower,run-git,sync-programs},demo/traffic/traffic},serve/page/page,loop/tasks/{lifetime,other-user}}',
   'controller/{adapters/backup/{join-parts,keys},conformance/postgres,commands/daemon/{file-faults,setting-findings,store-logins,stored-sockets}}',

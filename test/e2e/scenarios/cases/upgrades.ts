@@ -35,6 +35,8 @@ async function upgradeBothMachines(site: Site, { primary, standby }: Start): Pro
   await site.target.upgradePackage?.(standby);
   await untilLeading(site, standby);
   await site.settled(primary);
+  const early = await site.lab.ssh(standby, 'understudy setup --yes');
+  assert.match(early.stderr, new RegExp(`${primary} has Understudy \\d`));
   await leadFrom(site, primary, primary);
   await site.settled(primary);
   await site.target.upgradePackage?.(primary);
