@@ -16,7 +16,7 @@ export interface BotSettings {
   readonly deafFile?: string;
 }
 
-export interface BotAck {
+interface BotAck {
   readonly at: number;
   /** The node whose Redis acknowledged the write. */
   readonly server: string;

@@ -6,7 +6,7 @@ import type { Status } from '../../../crd/status.ts';
 /** The states in status of a unit that is down, or that the controller was never allowed to stop. */
 const idleStates: readonly string[] = ['stopped', 'failed', 'unknownUnit', 'unmanaged'];
 
-export const isRemovedUnit = (unit: UnitSpec & { readonly isRemoved?: true }): boolean =>
+const isRemovedUnit = (unit: UnitSpec & { readonly isRemoved?: true }): boolean =>
   unit.isRemoved === true;
 
 export const removedUnits = ({ units }: FailoverGroupSpec): string[] =>
