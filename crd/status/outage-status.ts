@@ -3,6 +3,13 @@ import { flag, utcTime } from '../field-formats.ts';
 
 const time = (meaning: string) => utcTime.optional().describe(meaning);
 
+const sightingsSchema = z.strictObject({
+  lastWorkingTime: utcTime.describe('When it was last seen working'),
+  workingAgainTime: time('When it was first seen working again'),
+});
+
+export type Sightings = z.infer<typeof sightingsSchema>;
+
 export const outageSchema = z.strictObject({
   cause: z.string().describe('The reason with which it began'),
   node: z.string().optional().describe('Node that was primary when it began'),
@@ -19,6 +26,10 @@ export const outageSchema = z.strictObject({
   heartbeatTime: time('When every affected program with a heartbeat had written one again'),
   relapsed: flag('A program exited again soon after its start, and is not proven to work'),
   atLeast: flag('The controller did not see its start or its end, so it may have lasted longer'),
+  writesSeen: sightingsSchema
+    .optional()
+    .describe('Its stops of writes, if it had any, lie between these times'),
+  groupSeen: sightingsSchema.optional().describe('The whole outage lies between these times'),
   endTime: time('Absent while the outage lasts'),
 });
 

@@ -8,7 +8,7 @@ import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { findingsBelow } from '../../../reconcilers/notices/headline.ts';
-import { describeChange, downtimeFigure } from '../../../reconcilers/report/change-lines.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { mainEvents } from '../../../reconcilers/report/timeline/routine.ts';
 import { isPlanned } from '../../../reconcilers/transition/change.ts';
@@ -224,7 +224,7 @@ function lastChange(record: TransitionRecord, status: Status): NonNullable<PageV
     steps: timeline.map(({ name, seconds }) => ({
       name,
       share: seconds / totalSeconds,
-      text: downtimeFigure({ atLeast: record.outage?.atLeast }, seconds),
+      text: `${record.outage?.atLeast ? 'at least ' : ''}${formatSeconds(seconds)}`,
     })),
     lines: [
       ...lastChangeLines(record, status),

@@ -9,6 +9,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { Memory } from '../../facts/memory.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
+import { lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { loadingPrograms } from '../../facts/programs/loading.ts';
 import { standingOf } from '../../facts/programs/unit-failures.ts';
@@ -20,9 +21,10 @@ import { hasWatchdog } from '../../fencing/lease.ts';
 import { briefBlockSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
-import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
+import { type HungProgram, hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
+import { phaseOf } from './phase.ts';
 
 /** The input of the downtime rules. `before` is the stored status, and `status` is the one computed in this pass. */
 export interface Pass extends GroupFacts {
@@ -38,10 +40,12 @@ export interface Fault {
   readonly since: number;
   /** True if the fault may have begun before `since`, so that the downtime is a lower bound. */
   readonly atLeast?: boolean;
+  /** True if nothing will show when the programs work again. */
+  readonly isEndHidden?: boolean;
 }
 
 export const lacksWrites = (outage: Outage | undefined): boolean =>
-  outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
+  outage !== undefined && phaseOf(outage) === 'writesStopped';
 
 /**
  * Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a second apart.
@@ -174,6 +178,21 @@ function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, st
   return isForgotten ? (pass.previous.nodes[name]?.hostHeardAt ?? pass.now) : pass.now;
 }
 
+/**
+ * Dates a hang by the last heartbeat, if the controller saw that appear and has watched since. Otherwise the hang's
+ * timer began later, with a new controller or after a gap in the readings, and gives only a lower bound.
+ */
+function hangFault({ memory }: Pass, { name, since }: HungProgram): Fault {
+  const known = memory.heartbeats?.[name];
+  const wasWatched = known?.beatenAt !== undefined && known.movedAt - known.beatenAt < slackMs;
+  const beatAt = wasWatched ? lastBeatAt(known, undefined) : undefined;
+  return {
+    cause: Reason.ProgramHung,
+    since: Math.min(since, beatAt ?? since),
+    atLeast: beatAt === undefined,
+  };
+}
+
 /** Returns why the programs are down although the primary accepts writes, or undefined if they work. */
 export function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
   const { before, status, now, wall } = pass;
@@ -183,7 +202,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   if (wanted.length === 0) return undefined;
   // `doubt` marks a program that has never written a heartbeat, so its silence shows no hang.
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
-  if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
+  if (hung !== undefined) return hangFault(pass, hung);
   // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
   const exits = unitsOn(host)
     .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
@@ -193,6 +212,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
       cause: transition.cause,
       since: Math.min(instantOf(wall, transition.startTime), ...exits),
       atLeast: (primary.isLeaving && isHostBack(pass, name)) || loadsUnseen(pass, transition.to),
+      isEndHidden: loadsUnseen(pass, transition.to),
     };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
   if (host.state !== 'answers') {

@@ -28,7 +28,9 @@ import {
   slackMs,
   writeFault,
 } from './faults.ts';
+import { phaseOf } from './phase.ts';
 import { withRecovery } from './recovery.ts';
+import { withLastWorking, withWorkingAgain } from './sightings.ts';
 import { primaryRun, unseenStop } from './unseen-stops.ts';
 
 /**
@@ -39,7 +41,8 @@ import { primaryRun, unseenStop } from './unseen-stops.ts';
 export function withOutage(pass: Pass): Status {
   const { before, wall } = pass;
   const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
-  const outage = before.currentPrimary === undefined ? undefined : advanceOutage(amended);
+  const advanced = before.currentPrimary === undefined ? undefined : advanceOutage(amended);
+  const outage = advanced && withWorkingAgain(pass, advanced);
   const run = primaryRun(pass, nodeOf(pass, pass.status.currentPrimary ?? ''));
   const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
   const { lastTransition: last, history = [] } = status;
@@ -141,33 +144,55 @@ function withUnseenResume({ before, wall }: Pass, open: Outage, until = 0): Outa
   return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
 }
 
-/**
- * Advances the outage by one probe. A write or program fault opens it. Its write stop ends when a settled
- * primary accepts writes, and a later write fault adds another. Once the programs have no fault either,
- * `withRecovery` can end the outage.
- */
+/** Advances the outage by one probe, according to its phase. */
 function advanceOutage(pass: Pass): Outage | undefined {
-  const { before, verdict, now, wall } = pass;
-  // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
-  const { progress } = pass.memory;
-  const open = restamped(openOutage(before), wall);
-  const primary = nodeOf(pass, verdict.current ?? '');
-  if (!verdict.settled && hasManualPrimary(pass))
-    return open !== undefined && lacksWrites(open)
-      ? { ...open, writesResumeTime: stamp(wall, now) }
-      : before.outage;
+  const primary = nodeOf(pass, pass.verdict.current ?? '');
+  const open = restamped(openOutage(pass.before), pass.wall);
+  if (open === undefined) return whileWorking(pass, primary) ?? pass.before.outage;
+  const advance = phaseOf(open) === 'writesStopped' ? whileWritesStopped : whileProgramsDown;
+  return advance(pass, primary, open) ?? pass.before.outage;
+}
+
+const isSettled = ({ verdict }: Pass, { primary }: NodeFacts): boolean =>
+  verdict.settled && primary !== undefined;
+
+/** Opens an outage for a fault of writes or programs. Like the two below, it returns undefined if nothing changes. */
+function whileWorking(pass: Pass, primary: NodeFacts): Outage | undefined {
+  if (hasManualPrimary(pass)) return undefined;
   const stop = writeFault(pass, primary);
-  if (stop !== undefined)
-    return lacksWrites(open) ? open : withWriteStop(pass, open ?? newOutage(pass, stop), stop);
+  if (stop !== undefined) return withWriteStop(pass, newOutage(pass, stop), stop);
+  const fault = isSettled(pass, primary) ? programFault(pass, primary, undefined) : undefined;
+  return fault && newOrReopened(pass, fault);
+}
+
+/** Ends the write stop once a primary accepts writes, or may do so. */
+function whileWritesStopped(pass: Pass, primary: NodeFacts, open: Outage): Outage | undefined {
+  const { verdict, previous, now, wall } = pass;
+  if (hasManualPrimary(pass)) return { ...open, writesResumeTime: stamp(wall, now) };
+  if (writeFault(pass, primary) !== undefined) return open;
   // It may be serving again if a replica hears it, or if it turns out to be open after it has rejected the controller.
   const mayHaveResumed = verdict.settled
     ? wasRejected(pass, primary)
     : verdict.analysis?.reason === Reason.PrimaryIsolatedFromController;
-  if (open !== undefined && lacksWrites(open) && mayHaveResumed)
-    return withUnseenResume(pass, open, pass.previous.nodes[primary.name]?.redisUnreachableAt);
-  if (!verdict.settled || primary.primary === undefined) return before.outage;
-  const fault = programFault(pass, primary, open);
-  if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
+  if (mayHaveResumed) return withUnseenResume(pass, open, previous.nodes[primary.name]?.redisUnreachableAt);
+  return isSettled(pass, primary)
+    ? withPrograms(pass, primary, withWritesBack(pass, primary, open))
+    : undefined;
+}
+
+/** Waits for the programs, unless writes stop as well. */
+function whileProgramsDown(pass: Pass, primary: NodeFacts, open: Outage): Outage | undefined {
+  if (hasManualPrimary(pass)) return undefined;
+  const stop = writeFault(pass, primary);
+  if (stop !== undefined) return withWriteStop(pass, open, stop);
+  return isSettled(pass, primary) ? withPrograms(pass, primary, open) : undefined;
+}
+
+/** Dates the end of a write stop, now that a settled primary accepts writes. */
+function withWritesBack(pass: Pass, primary: NodeFacts, open: Outage): Outage {
+  const { before } = pass;
+  // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
+  const { progress } = pass.memory;
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
   // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The second case
@@ -178,13 +203,15 @@ function advanceOutage(pass: Pass): Outage | undefined {
     promotedAt === undefined &&
     (justResumed(pass) || (isPromoted && wasNotSeenAsReplica && progress !== undefined));
   const stopped = withoutLastLease(pass, open);
-  const resumed = isResumeUnseen
-    ? withUnseenResume(pass, stopped)
-    : withResume(pass, primary, stopped, promotedAt);
-  const outage = lacksWrites(open) ? resumed : open;
-  if (mayRefuseForDisk(pass, primary)) return outage;
-  const { unitsStartTime: _started, ...unstarted } = outage;
-  return fault === undefined ? withRecovery(pass, primary, outage) : unstarted;
+  return isResumeUnseen ? withUnseenResume(pass, stopped) : withResume(pass, primary, stopped, promotedAt);
+}
+
+/** Lets `withRecovery` end an outage whose writes work, once the programs have no fault either. */
+function withPrograms(pass: Pass, primary: NodeFacts, open: Outage): Outage {
+  if (mayRefuseForDisk(pass, primary)) return open;
+  return programFault(pass, primary, open) === undefined
+    ? withRecovery(pass, primary, open)
+    : withFields(open, { unitsStartTime: undefined });
 }
 
 /**
@@ -226,6 +253,7 @@ function wasRejected({ previous }: Pass, { name }: NodeFacts): boolean {
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
 const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
+  !verdict.settled &&
   verdict.analysis !== undefined &&
   nodes.some(
     ({ name, primary }) =>
@@ -239,16 +267,18 @@ const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   mapStrings(outage, (text) => restamp(wall, text));
 
-const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): Outage => ({
-  cause,
-  ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
-  startTime: stamp(
-    wall,
-    Math.min(now, Math.max(since, pastInstantOf({ now, wall }, before.outage?.endTime ?? stamp(wall, 0)))),
-  ),
-  detectionTime: stamp(wall, now),
-  ...(atLeast && { atLeast }),
-});
+function newOutage(pass: Pass, fault: Fault): Outage {
+  const { before, now, wall } = pass;
+  const lastEnd = pastInstantOf(pass, before.outage?.endTime ?? stamp(wall, 0));
+  const outage: Outage = {
+    cause: fault.cause,
+    ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
+    startTime: stamp(wall, Math.min(now, Math.max(fault.since, lastEnd))),
+    detectionTime: stamp(wall, now),
+    ...(fault.atLeast && { atLeast: true }),
+  };
+  return withLastWorking(pass, outage, fault);
+}
 
 /**
  * Opens an outage for a program fault, or reopens the last one as `relapsed` if the programs never really recovered: no

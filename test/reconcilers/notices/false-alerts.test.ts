@@ -31,12 +31,12 @@ test('an outage is not over while the watchdog may have stopped the programs, an
   assert.equal(group.notified.match(/outage is over after/g)?.length, 1);
 });
 
-test('an outage of which the controller saw only the end has no figure, and no start of programs', async () => {
+test('an outage of which the controller saw only the end has only an upper bound, and no start of programs', async () => {
   const group = await watched();
   group.reboot('b', 45);
   group.loseController(7);
   await group.run(10);
-  assert.match(group.notified, /over after an unknown time.*No writes for an unknown time/);
+  assert.match(group.notified, /over after at most \d+ s.*No writes for at most \d+ s/);
   assert.doesNotMatch(group.notified, /at least|program was started/);
 });
 

@@ -50,7 +50,7 @@ for (const hasPrograms of [true, false])
       );
       const missingMs = group.downMs - group.reportedMs;
       assert.ok(-1_000 <= missingMs && missingMs <= unknownSeconds * 1000, `${missingMs} ms are missing`);
-      assert.match(group.notified, /incident began no later.*No writes for at least/s);
+      assert.match(group.notified, /incident began no later.*No writes for between \d/s);
       assert.doesNotMatch(group.notified, /is primary now|No downtime/);
     });
 
