@@ -7,7 +7,7 @@ import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Severity } from '../../crd/status/finding-status.ts';
 import type { LossWindow } from '../../crd/status/loss-window-status.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
-import type { Outage } from '../../crd/status/outage-status.ts';
+import type { Outage, Sightings } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
@@ -16,6 +16,7 @@ import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
+import { phaseOf } from './downtime/phase.ts';
 import { formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 
 type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
@@ -131,11 +132,26 @@ const cutOffCauses: readonly (string | undefined)[] = [
   Reason.PrimaryUnreachable,
 ];
 
-export function downtimeFigure(outage: Partial<Outage> | undefined, seconds: number): string {
-  if (!outage?.atLeast)
-    return `${cutOffCauses.includes(outage?.cause) ? 'up to ' : ''}${formatSeconds(seconds)}`;
+/** An upper bound that exceeds the lower one by this much (s) adds nothing to it. */
+const looseBoundSeconds = 3_600;
+
+/** Gives `seconds` as the downtime or, if the controller did not see all of it, as one of its two bounds. */
+export function downtimeFigure(
+  outage: Partial<Outage> | undefined,
+  seconds: number,
+  seen?: Sightings,
+): string {
+  const least = formatSeconds(seconds);
+  if (!outage?.atLeast) return `${cutOffCauses.includes(outage?.cause) ? 'up to ' : ''}${least}`;
   // A lower bound that is too short to be reported says nothing, and would be taken for the length.
-  return seconds < minReportedSeconds ? 'an unknown time' : `at least ${formatSeconds(seconds)}`;
+  const isShort = seconds < minReportedSeconds;
+  if (seen?.workingAgainTime === undefined) return isShort ? 'an unknown time' : `at least ${least}`;
+  const mostSeconds = Math.max(seconds, secondsBetween(seen.lastWorkingTime, seen.workingAgainTime));
+  const most = formatSeconds(mostSeconds);
+  if (isShort) return `at most ${most}`;
+  return most === least || mostSeconds > seconds + looseBoundSeconds
+    ? `at least ${least}`
+    : `between ${least} and ${most}`;
 }
 
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
@@ -162,7 +178,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
   const began = `it began ${outage.atLeast ? 'no later than' : 'at'} ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {
-    title: `The outage is over after ${downtimeFigure(outage, seconds)}`,
+    title: `The outage is over after ${downtimeFigure(outage, seconds, outage.groupSeen)}`,
     text: sentences([began, ...downtime]),
   };
 }
@@ -221,7 +237,7 @@ function measuredPrograms({ nodes = [], heartbeats = [], heldUnits = [] }: Parti
 }
 
 const downUntilHeartbeat = (gaps: readonly number[], status?: Status, outage?: Outage): string =>
-  `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat was seen`;
+  `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap, outage?.groupSeen)).join(' and ')}, until their first heartbeat was seen`;
 
 export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status: Status): string[] => [
   ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds, status)])]),
@@ -239,7 +255,7 @@ function downtimeTexts(record: Downtime, writes: number | undefined, status: Sta
   const stop = outage?.writesStopTime === undefined ? undefined : outage;
   return [
     ...programDowntime(record, writes ?? 0, status),
-    ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(stop, writes)}`]),
+    ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(stop, writes, stop?.writesSeen)}`]),
   ];
 }
 
@@ -249,16 +265,19 @@ function programDowntime(
   status?: Status,
 ): string[] {
   const heartbeatSeconds = secondsInto(outage, outage?.heartbeatTime);
-  const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
   if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], status, outage)];
-  const hasEnded = outage === undefined || outage.endTime !== undefined;
+  const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
+  const hasEnded = outage === undefined || phaseOf(outage) === 'ended';
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
-  const start = `the last program was started after ${downtimeFigure(outage, started)}`;
-  if (!hasEnded) return [`${start}, but no heartbeat has been seen yet`];
+  const figure = downtimeFigure(outage, started, outage?.groupSeen);
+  // The upper bound is known only at the end.
+  const when = outage?.atLeast ? '' : ` after ${figure}`;
+  if (!hasEnded) return [`the last program was started${when}, but no heartbeat has been seen yet`];
   // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   if (started < writeSeconds) return [];
-  if (outage?.atLeast) return [`the programs were down for ${downtimeFigure(outage, started)}`];
-  return [`${start} (unit start, not counting its load time)`];
+  if (!outage?.atLeast)
+    return [`the last program was started${when} (unit start, not counting its load time)`];
+  return [`the programs were down for ${figure}${outage.groupSeen ? ', not counting their load time' : ''}`];
 }
 
 function timelineOf(record: TransitionRecord): ChangeText['timeline'] {

@@ -338,7 +338,7 @@ for (const isControllerRestarted of [false, true])
     await bots.minutes(2);
     assertLasted(bots.group, 38, isControllerRestarted ? 40 : 42);
     assert.deepEqual(pages(bots.group), ['firing units', 'resolved units']);
-    const figure = `${isControllerRestarted ? 'at least ' : ''}\\d\\d s`;
+    const figure = `${isControllerRestarted ? 'between ' : ''}\\d\\d s`;
     assert.match(
       reported(bots.group),
       new RegExp(`incident began.*The programs were down for ${figure}`, 's'),
