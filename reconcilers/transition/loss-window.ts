@@ -6,12 +6,12 @@ import type { LossWindow } from '../../crd/status/loss-window-status.ts';
 import type { Transition, TransitionRecord } from '../../crd/status.ts';
 import { isFenced } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { PrimaryMark } from '../facts/memory.ts';
+import { holdsMark } from '../facts/replication/primary-marks.ts';
 import { pastInstantOf, restamp, stamp } from '../facts/time/wall-clock.ts';
 import { hasExited, wroteUntil } from '../fencing/unreplicated-writes.ts';
 import { withFields } from '../fields.ts';
-import { hasPassed } from '../lineage/compare.ts';
 import type { Change } from './change.ts';
 
 type Position = NonNullable<Transition['lastReplicated']>;
@@ -24,8 +24,8 @@ export function lastReplicated(
   group: GroupFacts,
   { kind, from, to }: Change,
 ): Pick<Transition, 'lastReplicated'> {
-  const { data, memory } = nodeOf(group, to);
-  if (kind !== 'Failover' || from === to || data === undefined) return {};
+  const { memory } = nodeOf(group, to);
+  if (kind !== 'Failover' || from === to) return {};
   const { primaryLastSeen, transition } = group.status;
   const marksOf = (position: Position | undefined, earlierMs = 0): PrimaryMark[] =>
     position === undefined ? [] : [{ ...position, at: pastInstantOf(group, position.time) - earlierMs }];
@@ -33,7 +33,7 @@ export function lastReplicated(
   const unfinished = marksOf(transition?.lastReplicated);
   const [latest] = [...unfinished, ...(memory.primaryMarks ?? []), ...marksOf(primaryLastSeen, maxProbeMs)]
     .filter(({ at }) => Number.isFinite(at) && unfinished.every((limit) => at <= limit.at))
-    .filter((mark) => hasPassed(ledgerOf(group), data, mark))
+    .filter((mark) => holdsMark(group, to, mark))
     .sort((one, other) => other.at - one.at);
   if (latest === undefined) return {};
   const { replicationId, offset, at } = latest;
@@ -44,9 +44,8 @@ export function lastReplicated(
 export function lossWindowOf(group: GroupFacts, open: Transition): Pick<TransitionRecord, 'lossWindow'> {
   const { kind, from, to, lastReplicated: position } = open;
   if (kind !== 'Failover' || from === undefined) return {};
-  const { data } = nodeOf(group, to);
   // The target may have restarted with older data since the failover began.
-  const isHeld = position !== undefined && data !== undefined && hasPassed(ledgerOf(group), data, position);
+  const isHeld = position !== undefined && holdsMark(group, to, position);
   const start = isHeld ? { startTime: restamp(group.wall, position.time) } : {};
   return { lossWindow: withWindowEnd(group, start, nodeOf(group, from)) };
 }

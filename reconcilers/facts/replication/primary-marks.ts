@@ -1,6 +1,7 @@
 /** Tracks until when a standby is proved to have every acknowledged write, however far it lags. */
-import { hasReached } from '../../lineage/compare.ts';
-import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import { hasPassed, hasReached } from '../../lineage/compare.ts';
+import { nodeOf } from '../derive.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../group-facts.ts';
 import type { PrimaryMark } from '../memory.ts';
 
 /**
@@ -20,4 +21,10 @@ export function primaryMarksNow(
   const reached = earlier.findLastIndex((mark) => data !== undefined && hasReached(data, mark));
   const latest = { replicationId: primary.replicationId, offset: primary.offset, at: begunAt };
   return [...earlier.slice(Math.max(0, reached)).slice(0, 2), latest];
+}
+
+/** True if replication IDs and offsets prove that the node has every write up to the mark. */
+export function holdsMark(group: GroupFacts, node: string, mark: Omit<PrimaryMark, 'at'>): boolean {
+  const { data } = nodeOf(group, node);
+  return data !== undefined && hasPassed(ledgerOf(group), data, mark);
 }
