@@ -4649,6 +4649,30 @@ spec:
                     atLeast:
                       description: The controller did not see its start or its end, so it may have lasted longer
                       type: boolean
+                    writesSeen:
+                      description: Its stops of writes, if it had any, lie between these times
+                      type: object
+                      required:
+                        - lastWorkingTime
+                      properties:
+                        lastWorkingTime:
+                          description: When it was last seen working
+                          type: string
+                        workingAgainTime:
+                          description: When it was first seen working again
+                          type: string
+                    groupSeen:
+                      description: The whole outage lies between these times
+                      type: object
+                      required:
+                        - lastWorkingTime
+                      properties:
+                        lastWorkingTime:
+                          description: When it was last seen working
+                          type: string
+                        workingAgainTime:
+                          description: When it was first seen working again
+                          type: string
                     endTime:
                       description: Absent while the outage lasts
                       type: string
@@ -4752,6 +4776,30 @@ spec:
                         atLeast:
                           description: The controller did not see its start or its end, so it may have lasted longer
                           type: boolean
+                        writesSeen:
+                          description: Its stops of writes, if it had any, lie between these times
+                          type: object
+                          required:
+                            - lastWorkingTime
+                          properties:
+                            lastWorkingTime:
+                              description: When it was last seen working
+                              type: string
+                            workingAgainTime:
+                              description: When it was first seen working again
+                              type: string
+                        groupSeen:
+                          description: The whole outage lies between these times
+                          type: object
+                          required:
+                            - lastWorkingTime
+                          properties:
+                            lastWorkingTime:
+                              description: When it was last seen working
+                              type: string
+                            workingAgainTime:
+                              description: When it was first seen working again
+                              type: string
                         endTime:
                           description: Absent while the outage lasts
                           type: string
@@ -5008,6 +5056,30 @@ spec:
                           atLeast:
                             description: The controller did not see its start or its end, so it may have lasted longer
                             type: boolean
+                          writesSeen:
+                            description: Its stops of writes, if it had any, lie between these times
+                            type: object
+                            required:
+                              - lastWorkingTime
+                            properties:
+                              lastWorkingTime:
+                                description: When it was last seen working
+                                type: string
+                              workingAgainTime:
+                                description: When it was first seen working again
+                                type: string
+                          groupSeen:
+                            description: The whole outage lies between these times
+                            type: object
+                            required:
+                              - lastWorkingTime
+                            properties:
+                              lastWorkingTime:
+                                description: When it was last seen working
+                                type: string
+                              workingAgainTime:
+                                description: When it was first seen working again
+                                type: string
                           endTime:
                             description: Absent while the outage lasts
                             type: string
