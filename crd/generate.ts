@@ -64,7 +64,7 @@ configMapGenerator:
       annotations:
         # Flux would take the scripts' variables for its own.
         kustomize.toolkit.fluxcd.io/substitute: disabled
-        # A pod that a rollout has not reached still mounts the earlier scripts.
+        # A pod that a rollout has not reached still mounts the scripts that it began with.
         kustomize.toolkit.fluxcd.io/prune: disabled
         argocd.argoproj.io/sync-options: Prune=false
         argocd.argoproj.io/compare-options: IgnoreExtraneous

@@ -25,7 +25,7 @@ interface Traits {
   /** `doctor` lists it as a problem even with severity info, which is otherwise a note. */
   readonly failsDoctor?: true;
   /**
-   * What `doctor --json` prints in place of the reason's name and severity, to stay compatible with earlier releases.
+   * What `doctor --json` prints in place of the reason's name and severity, as the manual lists it.
    */
   readonly inDoctor?: { readonly subject?: string; readonly reason?: string; readonly urgency?: 1 | 2 | 3 };
   /**

@@ -26,10 +26,8 @@ export interface RoleAtStart {
   readonly file: string;
   /** In Redis's form: HOST PORT, or NO ONE. */
   readonly replicaOf: string;
-  /** Where users and modules are declared. Hosts of older versions do not report it. */
+  /** Where users and modules are declared. */
   readonly declared?: readonly Declaration[];
-  /** The administrator's `tcp-keepalive`, or Redis's default. Hosts of older versions do not report it. */
-  readonly keepalive?: string;
 }
 
 /** How a node's Redis must start, whatever its config file says (docs/design/start-hook.md). */
@@ -102,7 +100,7 @@ export interface HostPort {
   kill(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Starts these oneshot `check` units. `rehearsal` reports their results. */
   runChecks(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** The last results of these checks, and hashes of these files. Hosts of older versions lack this call. */
+  /** The last results of these checks, and hashes of these files. */
   rehearsal?(asked: RehearsalQuestion): Promise<Reply<Rehearsed>>;
   /** Carries out one of `hostCommands`, for the node as a whole. */
   runCommand(command: HostCommand, epoch: number): Promise<Outcome>;
@@ -111,10 +109,7 @@ export interface HostPort {
    * and later probes show its progress. On a remote machine it goes on even if this controller exits.
    */
   copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>>;
-  /**
-   * Facts about the machine, as `examine` of deploy/understudy-node prints them. Hosts of older versions lack
-   * this call.
-   */
+  /** Facts about the machine, as `examine` of deploy/understudy-node prints them. */
   examine?(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>>;
   /**
    * Whether the machine can open a TCP connection to this address within a second. False also if unknown.
@@ -131,19 +126,16 @@ export interface HostPort {
    * What CONFIG REWRITE has left in this config file, by default that of Redis's unit. undefined: the host cannot say.
    */
   configLeftovers?(configFile?: string): Promise<readonly Leftover[] | undefined>;
-  /**
-   * The content of a preserved snapshot on its disk. Throws UnderstudyError. Hosts of older versions lack this call.
-   */
+  /** The content of a preserved snapshot on its disk. Throws UnderstudyError. */
   readCopy?(path: string): AsyncIterable<Buffer>;
   /**
    * Deletes a preserved snapshot; done also if it is gone already. It carries no epoch, since it changes no
-   * role or program. An older node script refuses with NotSupported.
+   * role or program.
    */
   removeCopy?(path: string): Promise<Outcome>;
   /**
    * The last `replicaof` that Redis would read when it starts with this config file, and the file that
-   * contains it; 'no one' when there is none. undefined: the host cannot say. Hosts of older versions lack
-   * this call, or cannot say 'no one'.
+   * contains it; 'no one' when there is none. undefined: the host cannot say.
    */
   roleAtStart?(configFile: string): Promise<RoleAtStart | undefined>;
   /**
@@ -152,9 +144,7 @@ export interface HostPort {
    */
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
   startHook?(): StartHook | undefined;
-  /**
-   * When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call.
-   */
+  /** When a program last touched a file there, or whether its URL answers now. */
   liveness?(source: HostSource): Promise<Reply<Liveness>>;
   /** Called when a unit's state may have changed by itself. */
   onChange(listener: () => void): void;

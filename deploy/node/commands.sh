@@ -1,13 +1,12 @@
 # Validates and dispatches the commands of the controller.
 
 main() {
-  local verb epoch tries end here terms deadline redis_port peers word unit pids
+  local verb epoch end here terms deadline redis_port peers word unit pids
   verb=${1-}
   [ $# = 0 ] || shift
   printf '%s\n' "$protocol"
   if [ "$verb" = hello ]; then
     printf 'mode %s\n' "$mode"
-    # An older controller passes over this line.
     [ "$mode" = piped ] || printf 'serves looks\nserves orders\nserves clock\n'
     finish 'done'
   fi
@@ -102,25 +101,18 @@ main() {
       esac
       ;;
     copy)
-      # Three words are of an older controller, which waits for the copy.
-      case $# in 3 | 5) ;; *) bad 'copy needs an epoch, a number and a path, and may name a history and an offset' ;; esac
+      [ $# = 5 ] || bad 'copy needs an epoch, a number, a path, a history and an offset'
       need number "$2" 'the number of copies'
       need path "$3" 'the path'
       allow_path "$3"
-      tries=20
-      if [ $# = 3 ]; then
-        set -- "$@" - 0
-        tries=12000
-      else
-        need history "$4" 'the history'
-        need number "$5" 'the offset'
-      fi
+      need history "$4" 'the history'
+      need number "$5" 'the offset'
       under "$1"
       # The number is ignored: any snapshot may be the only copy of a write.
       begin_copy "${1%%/*}" "$root$3" "$4" "$5"
       # Other orders do not wait for it.
       exec 9>&-
-      await_copy $tries
+      await_copy
       ;;
     # Of a copy that a failover kept, to somebody who wants single keys of it back.
     read-copy)

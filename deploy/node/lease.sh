@@ -47,7 +47,7 @@ take_renewal() { # UNTIL BOOT EPOCH [FENCE_HELD_UNTIL] [--long SENT_AT LONG_UNTI
 renew() { # UNTIL
   read_lease
   is_before "$until" "$1" || return 0
-  # The watchdog of an older script reads only once.
+  # A watchdog that runs another script may read only once.
   if [ "$mode ${watch_is_old-unknown} ${#until}" = "forced no ${#1}" ]; then
     echo "$1" 1<>"$run/lease"
   else
@@ -121,7 +121,7 @@ arm() { # UNTIL TERMS DEADLINE REDISPORT PEERS UNIT...
   ! is_watch_current "$1" || return 0
   replace "$run/state" armed
   case $shown in
-    # The unit of an older script is stopped by a shutdown, and a restart would keep its properties.
+    # Such a unit is stopped by a shutdown, and a restart would keep its properties.
     *DefaultDependencies=yes*) ;;
     # A restart is one job of systemd: if this script is killed, the node is not left without a watchdog.
     *" $script watch "*)
@@ -164,7 +164,7 @@ disarm() {
   [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   recall_jobs $units
   allow_restarts $units $jobs
-  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/client.pem" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended" "$run/learned"
+  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/client.pem" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/extended" "$run/learned"
   rm -f "$run/long-lease" "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
   rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests" "$run/stopped-at"
 }

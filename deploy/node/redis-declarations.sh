@@ -18,21 +18,7 @@ print_declarations() ( # CONFIG_FILE
       print "declares", (user["enabled"] ? "enabled" : "disabled"), $5, $1
     }
     END { print "role", role }'
-  echo "keepalive $(own_keepalive "$directives")"
 )
-
-# Prints the administrator's tcp-keepalive. It is followed by "overridden" if Redis would start with a 3
-# that CONFIG REWRITE saved for an earlier release (reconcilers/plan/settings/imposed-keepalive.ts).
-own_keepalive() { # DIRECTIVES
-  printf '%s\n' "$1" | awk '
-    BEGIN { other = last["tcp-keepalive"] = 300 }
-    { last[$4] = $5 }
-    $4 == "tcp-keepalive" && $5 != 3 { other = $5 }
-    END {
-      found = last["tcp-keepalive"] " " last["repl-backlog-ttl"] " " last["repl-ping-replica-period"] " " last["min-replicas-max-lag"]
-      print (found == "3 0 1 3" ? other " overridden" : last["tcp-keepalive"])
-    }'
-}
 
 # Runs a function that reads the config of this group's Redis.
 with_config_unit() ( # FUNCTION CONFIG_FILE

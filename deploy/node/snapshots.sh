@@ -25,10 +25,10 @@ copy_state() { # $copying: running, "copy BYTES PATH", "refused REASON text", or
     [ "$copying" != running ] || copying=''
   fi
 }
-await_copy() { # TRIES
+await_copy() {
   local tries copying
   tries=0
-  while read -r copying <"$run/copying" && [ "$copying" = running ] && [ $tries -lt "$1" ]; do
+  while read -r copying <"$run/copying" && [ "$copying" = running ] && [ $tries -lt 20 ]; do
     tries=$((tries + 1))
     sleep 0.05
   done

@@ -66,22 +66,12 @@ const oldNodeScript: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent === false && outdatedScript(group, name);
 
 /** Reports a reachable host whose examination failed. An unreachable host has a finding of its own. */
-const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
-  if (examFailure === undefined || host.state !== 'answers') return undefined;
-  const skipped = 'its kernel, clock, disk and network were not checked';
-  // An older node script rejects the unknown `examine` command with `InvalidArgument`.
-  if (examFailure.reason !== 'InvalidArgument')
-    return {
-      reason: 'not-examined',
-      message: `${name} could not be examined, so ${skipped}: ${examFailure.message}`,
-    };
-  return {
-    reason: 'script',
-    severity: 'warning',
-    message: `The script of Understudy on ${name} is older than the controller, so ${skipped}.`,
-    remedies: [installNode(group, name)],
+const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }) =>
+  examFailure !== undefined &&
+  host.state === 'answers' && {
+    reason: 'not-examined',
+    message: `${name} could not be examined, so its kernel, clock, disk and network were not checked: ${examFailure.message}`,
   };
-};
 
 const pendingUpdate: MachineCheck = ({ facts: { name }, machine }) => {
   const { installed, candidate } = machine?.package ?? {};

@@ -154,7 +154,6 @@ function fromProbe(
     content: comparisons?.find((comparison) => comparison.replica === name) /* safeguard: compare-content */,
     integrity: undefined,
     hasOutsideReplica: false,
-    ownKeepalive: probe.ownKeepalive,
     startsInOldRole: data === undefined || startsAs === undefined ? undefined : !isItsRole(startsAs, data),
     activeUnits: activeUnits(host, group),
     memory: {},

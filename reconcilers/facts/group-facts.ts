@@ -70,8 +70,6 @@ export interface NodeFacts {
    * nothing was read.
    */
   readonly startsInOldRole: boolean | undefined;
-  /** The `tcp-keepalive` of its config files, to be restored where an earlier Understudy release has overridden it. */
-  readonly ownKeepalive: string | undefined;
   /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
   readonly memory: NodeMemory;

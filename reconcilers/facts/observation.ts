@@ -287,17 +287,15 @@ export interface UnitView {
   readonly isUncontained?: boolean;
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
   readonly onlyJobRuns?: boolean;
-  /** A timer that the node's script is too old to see. It is not set up, and counts as running. */
-  readonly needsNewerScript?: boolean;
   /** While the host is stopping it: how long that may take (s, TimeoutStopSec=). Then the host kills it. */
   readonly stopSeconds?: number;
   /**
    * The gate of a warm program (units[].standby: Warm). Behind a shut gate the program does no work yet.
-   * closed: it is loading. waiting: it has asked to pass. open: it may work. ignored: an older node script
-   * has marked it as one that failed to wait. undefined: this host has no gate for it.
+   * closed: it is loading. waiting: it has asked to pass. open: it may work. ignored: the node has a mark
+   * that says it is one that failed to wait. undefined: this host has no gate for it.
    */
   readonly gate?: 'closed' | 'waiting' | 'open' | 'ignored';
-  /** The gate is open, and the host will see the program read it. undefined: its node script is too old for that. */
+  /** The gate is open, and the host will see the program read it. undefined: this host cannot watch a gate. */
   readonly isGateWatched?: boolean;
   /** Identifies the read that has ended such a watch. It is gone once the gate is shut or watched again. */
   readonly gateReadId?: string;
@@ -336,7 +334,7 @@ export interface HostCopy {
   readonly path: string;
   readonly bytes: number;
   readonly epoch: number;
-  /** The replication ID and offset of its data. The ID is undefined if an older script preserved the snapshot. */
+  /** The replication ID and offset of its data. The ID is undefined if the index does not have it. */
   readonly replicationId?: string;
   readonly offset: number;
   /** When it was made, by the host's clock (RFC 3339). */
@@ -353,7 +351,7 @@ export type HostView =
       /** The highest epoch this host has accepted. */
       readonly epoch: number;
       readonly freeDiskBytes?: number;
-      /** That disk is over 95% full, or out of inodes. Older node scripts do not report it. */
+      /** That disk is over 95% full, or out of inodes. */
       readonly isDiskNearlyFull?: true;
       /** The free space in the data folder of its Redis, measured within the last 30 s. */
       readonly freeDataBytes?: number;
@@ -380,8 +378,6 @@ export type HostView =
       readonly addressTaken?: string;
       /** The start hook is installed, so the config file of its Redis is never rewritten. */
       readonly hasStartHook?: boolean;
-      /** Its node script supports the group ID in `masterauth`. */
-      readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
       /** That version is not supported either, so the controller starts no watchdog there, and relies on none. */
@@ -444,8 +440,6 @@ export interface NodeObservation {
   readonly pulled?: SnapshotDisk | undefined;
   /** The last `replicaof` in its config files: '10.0.0.1 6379' or 'no one'. Present in about one probe per minute. */
   readonly startsAs?: string;
-  /** The `tcp-keepalive` of its config files, if an earlier Understudy has overridden it. `pending`: not read yet. */
-  readonly ownKeepalive?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;
   /** No name server answers for its host name. */

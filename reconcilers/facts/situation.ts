@@ -50,7 +50,7 @@ export interface Situation extends Clocks {
   readonly status: Status;
   readonly observation: Observation;
   readonly memory: Memory;
-  /** Why the latest edit of the group was rejected, so that `spec` is an older version. */
+  /** Why the latest edit of the group was rejected, so that `spec` is the last accepted one. */
   readonly problem?: Finding;
   /**
    * The CLI options that select this group in suggested commands: `--file /etc/group.yaml`. Absent: none are needed.

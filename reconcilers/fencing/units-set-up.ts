@@ -7,7 +7,7 @@ import { forCount } from '../../crd/plural.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
+import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { listedUnits } from '../facts/programs/removed-units.ts';
 import { worded } from '../facts/wording.ts';
@@ -65,8 +65,6 @@ export function unitsOutOfReach(group: GroupFacts, node: NodeFacts): readonly st
 /** Why some units cannot be moved to a node, with the command that changes that. */
 export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { spec, nodes } = group;
-  const [outdated] = nodes.flatMap((one) => scriptTooOld(group, one) ?? []);
-  if (outdated !== undefined) return outdated;
   const unitsHere = unmanagedOn(node, spec);
   if (unitsHere.length > 0) return notSetUpFinding(group, node, unitsHere, `not set up on ${node.name}`);
   for (const other of othersThan(nodes, node)) {
@@ -75,15 +73,6 @@ export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undef
       return notSetUpFinding(group, other, running, `running on ${other.name} and not set up there`);
   }
   return undefined;
-}
-
-function scriptTooOld(group: GroupFacts, { name, host }: NodeFacts): Finding | undefined {
-  const timer = unitsOn(host).find((unit) => unit.needsNewerScript);
-  if (timer === undefined) return undefined;
-  const fact = `The node script on ${name} is too old for timers.`;
-  const why = `It cannot see or stop ${timer.name}, so the controller starts that on no node.`;
-  const step = say`To update the script, run: ${installNode(group, name)}`;
-  return worded({ reason: Reason.UnitNotSetUp, fact, why, step });
 }
 
 function notSetUpFinding(

@@ -101,7 +101,7 @@ reasons:
     title: A node needs setup again
     severity: info
     failsDoctor: true
-    meaning: The node script is of another version than the controller. Unless it is that of the previous release, no failover relies on the node's lease. `status` shows this too.
+    meaning: The node script is of another version than the controller. If the controller does not support that version, no failover relies on the node's lease. `status` shows this too.
     remedy: Run `understudy setup`, or `understudy node install --node NODE`.
     advice: safe
     repaired: { ground: reach }

@@ -56,7 +56,7 @@ reasons:
       left: a program that fails on every node
       ground: reach
   UnitNotSetUp:
-    meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
+    meaning: The node's installation does not include a unit that the spec names.
     remedy: Run `understudy setup`.
     advice: safe
     repaired:

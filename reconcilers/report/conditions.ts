@@ -203,7 +203,7 @@ export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: P
   const types = ruleTypes.filter((type) => rules[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
   const states = new Map(types.map((type) => [type, stateOf(rules[type], findingsOf(found, type), pass)]));
-  // Hide a True ResyncGuarded while paused: the previous release's `pause` command waits until it is no longer True.
+  // Hide a True ResyncGuarded while paused: a `pause` command may wait until it is no longer True.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
   const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', pausedState(group)] as const];
   return {

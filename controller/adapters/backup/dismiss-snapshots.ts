@@ -1,6 +1,4 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
-import { printed } from '../../../reconcilers/facts/advice.ts';
-import { installNode } from '../../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
@@ -12,8 +10,7 @@ export interface Dismissal {
 
 type Node = Pick<GroupNode, 'name' | 'host' | 'pulled'>;
 
-interface Context extends Pick<TaskContext, 'status' | 'commandOptions'> {
-  readonly group?: TaskContext['group'];
+interface Context extends Pick<TaskContext, 'status'> {
   readonly signal?: AbortSignal;
   connect(): Promise<readonly Node[]>;
 }
@@ -29,7 +26,7 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
     context.signal?.throwIfAborted();
     const snapshot = context.status.preserved?.find((one) => keptId(one) === id);
     const message =
-      snapshot === undefined ? 'Status no longer lists it.' : await removeSnapshot(snapshot, nodes, context);
+      snapshot === undefined ? 'Status no longer lists it.' : await removeSnapshot(snapshot, nodes);
     if (message === undefined) dismissed.push(id);
     else failed.push({ id, message });
   }
@@ -40,15 +37,10 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
 async function removeSnapshot(
   snapshot: PreservedSnapshot,
   nodes: readonly Node[],
-  context: Context,
 ): Promise<string | undefined> {
   const { node, path, onController } = snapshot;
   const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(path);
   if (outcome === undefined)
     return `This group has no access to ${onController === true ? 'that state directory' : `the host of ${node}`}. Delete ${path} there yourself.`;
-  if (outcome.kind === 'done') return undefined;
-  const target = { commandOptions: context.commandOptions, spec: context.group?.spec };
-  return outcome.reason === 'NotSupported'
-    ? `The node script on ${node} is too old to delete snapshots. To update it, run: ${printed(installNode(target, node))}`
-    : outcome.message;
+  return outcome.kind === 'done' ? undefined : outcome.message;
 }

@@ -56,7 +56,7 @@ export const manifestName = (id: string): string => `${id}.json`;
 type Files = Readonly<Record<'manifest' | 'data', string>>;
 
 /**
- * The file names of a two-part backup: distinct, so that no script or earlier release takes a part for a whole backup.
+ * The file names of a two-part backup: distinct, so that no script takes a part for a whole backup.
  */
 export const partNames = (id: string): Files & { readonly writes: string } => ({
   manifest: `${id}.parts`,

@@ -1,6 +1,5 @@
 import type { NodeObservation, RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
 import { type GuardView, guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import { isOfEarlierRelease } from '../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
 import { Jobs, type Lifetime } from './pollers/jobs.ts';
@@ -10,13 +9,11 @@ const configPollMs = 60_000;
 /**
  * Reads each node's redis.conf through its host, in the background, to learn the role in which Redis would
  * restart. That role can be wrong: a person may have changed roles while no controller ran, or Ansible may
- * have put an older file back. The same read serves `SavedAdmissions`, and finds the `tcp-keepalive` to
- * restore where an earlier release overrode it.
+ * have put an older file back. The same read serves `SavedAdmissions`.
  */
 export class ConfigFileRoles {
   readonly #admissions: SavedAdmissions;
   readonly #readings: Jobs<Pick<NodeObservation, 'startsAs'>>;
-  readonly #keepalives = new Map<string, string | undefined>();
 
   constructor(lifetime: Lifetime) {
     this.#readings = new Jobs(lifetime);
@@ -27,7 +24,7 @@ export class ConfigFileRoles {
   take(
     node: GroupNode,
     { redis }: Pick<NodeObservation, 'redis'>,
-  ): Partial<Pick<NodeObservation, 'startsAs' | 'ownKeepalive' | 'redis'>> {
+  ): Partial<Pick<NodeObservation, 'startsAs' | 'redis'>> {
     const { name, host } = node;
     const job = this.#readings.of(name);
     const answer = job.collect();
@@ -36,16 +33,12 @@ export class ConfigFileRoles {
     let reading: ConfigRead;
     if (file !== undefined && host?.roleAtStart !== undefined)
       job.every(configPollMs, async () => {
-        if (!this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
         reading = host.roleAtStart?.(file);
         const start = await reading;
-        this.#keepalives.set(name, start?.keepalive);
         return start && { startsAs: start.replicaOf };
       });
-    const hasLegacyKeepalive = redis.state === 'answers' && isOfEarlierRelease(redis.config);
-    const ownKeepalive = hasLegacyKeepalive ? this.#keepalives.get(name) : undefined;
     const view = this.#admissions.take(node, redis, reading);
-    return { ...answer, ...(ownKeepalive && { ownKeepalive }), ...(view !== redis && { redis: view }) };
+    return { ...answer, ...(view !== redis && { redis: view }) };
   }
 }
 
@@ -132,7 +125,5 @@ async function admittingFiles(
   const declared = (await (shared ?? host?.roleAtStart?.(file)))?.declared;
   if (declared === undefined) return undefined;
   const users = declared.filter(({ name }) => name.startsWith(guardUserPrefix));
-  // An older script lists the guard users without saying whether they are enabled.
-  if (users.length > 0 && users.every(({ kind }) => kind === 'user')) return 'unreadable';
   return [...new Set(users.filter(({ kind }) => kind === 'enabled').map(({ place }) => place))];
 }

@@ -69,7 +69,7 @@ END
 grant() { # KEY
   local tty
   printf '%s %s understudy\n' "$forced" "$(printf '%s\n' "$1" | cut -d' ' -f1,2)" | put "$keys" 644
-  # An older controller calls sudo each second, with three lines in the log each time. sudo-rs and sudo before 1.8.29
+  # Without a serve channel, sudo is called each second, with three lines in the log each time. sudo-rs and sudo before 1.8.29
   # do not know the words. Some machines allow sudo only at a terminal.
   tty="Defaults:$user !requiretty"
   write_rule ', !log_allowed, !pam_session' "$tty" || write_rule '' "$tty" || write_rule '' '' ||

@@ -92,7 +92,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
 # (lease.sh), except "keep", which renews nothing and leaves a long lease as it is.
 observe() { # FINDER WORD... [--lease WORD...]
   local is_renewed=no held_until=''
-  local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
+  local finder='' data cpu lease terms watched started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
     finder="$finder $1"
@@ -133,21 +133,17 @@ observe() { # FINDER WORD... [--lease WORD...]
     if has_long_lease; then lease="armed $until $terms long=yes"; else lease="$watched $until $terms long=no"; fi
     ! can_wake_fence "$watch_pid" || lease="$lease wakes-fence${stranded:+ stranded}"
     # The watchdog closes Redis, so no replica keeps this node taking writes once its lease is over.
-    refusing_pid=none
-    [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :
-    [ "$refusing_pid" != "$watch_pid" ] || lease="$lease refuses-all"
+    started_pid=none
+    [ ! -r "$run/started" ] || read -r started_pid _ <"$run/started" || :
+    [ "$started_pid" != "$watch_pid" ] || lease="$lease refuses-all"
     ! { read -r word <"$run/finds-no-redis"; } 2>/dev/null || [ "$word" != "$watch_pid" ] || lease="$lease finds-no-redis"
     # It stops a Redis that it cannot close. Without programs, only the start record tells it that this is the
     # primary.
-    started_pid=none
-    [ ! -r "$run/started" ] || read -r started_pid _ <"$run/started" || :
     [ "$started_pid" != "$watch_pid" ] || [ ! -s "$run/redis-unit" ] || { [ -z "$units" ] && ! may_be_primary; } ||
       lease="$lease stops-redis"
     # Only a round trip to a replica extends its lease, and it kills the programs so many seconds after the
     # end.
-    timely_pid=none
-    [ ! -r "$run/kills-on-time" ] || read -r timely_pid <"$run/kills-on-time" || :
-    [ "$timely_pid" != "$watch_pid" ] || lease="$lease kills-after=$deadline"
+    [ "$started_pid" != "$watch_pid" ] || lease="$lease kills-after=$deadline"
   fi
   taken=''
   [ ! -r "$run/address-taken" ] || read -r taken <"$run/address-taken" || :

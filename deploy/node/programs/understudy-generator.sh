@@ -60,10 +60,8 @@ start_command() {
     sed -e :more -e '/\\$/{N;s/\\\n/ /;b more' -e '}' | sed -n 's/^[[:space:]]*ExecStart[[:space:]]*=[[:space:]]*//p' | tail -n 1
 }
 
-# Do nothing if the group is gone, or the node script is too old for the hook. An older release does not know
-# this file, and leaves it behind when it uninstalls the node or replaces the script.
+# Do nothing if the group is gone.
 [ -e "$root/etc/understudy/$group.conf" ] || exit 0
-[ ! -e "$root$script" ] || grep -q before-redis-start "$root$script" || exit 0
 # A Redis with its own view of the files could not read those of the hook, and would not start.
 ! unit_text | grep -qE '^[[:space:]]*(RootDirectory|RootImage|TemporaryFileSystem|AppArmorProfile)[[:space:]]*=[[:space:]]*[^[:space:]]' || exit 0
 out=$1 command=$(start_command)

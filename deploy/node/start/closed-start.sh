@@ -28,8 +28,8 @@ fence_at_start() {
   fi
 }
 
-# Returns 0 if after_redis_start will run, reach Redis and log in. An older generator does not run it after a
-# crash.
+# Returns 0 if after_redis_start will run, reach Redis and log in. The generator sets the variable if it
+# runs that after a crash too.
 can_open() {
   local login password port=port
   [ "${UNDERSTUDY_REDIS_OPENER-}" = yes ] && { command -v redis-cli || command -v valkey-cli; } >/dev/null || return 1

@@ -44,14 +44,24 @@ give_to_redis() { # FILE CONFIG_FILE
   [ ! -e "$root/sys/fs/selinux/enforce" ] || chcon --reference="$root$2" "$1"
 }
 
+# Prints the administrator's tcp-keepalive if it is hidden by a 3 that CONFIG REWRITE saved for an earlier release.
+# The three other values identify such a file, which nothing rewrites any more.
+own_keepalive() { # DIRECTIVES
+  printf '%s\n' "$1" | awk '
+    BEGIN { other = 300 }
+    { last[$4] = $5 }
+    $4 == "tcp-keepalive" && $5 != 3 { other = $5 }
+    END {
+      found = last["tcp-keepalive"] " " last["repl-backlog-ttl"] " " last["repl-ping-replica-period"] " " last["min-replicas-max-lag"]
+      if (found == "3 0 1 3") print "tcp-keepalive", other
+    }'
+}
+
 # Prints the content of own.conf, from the record and the caller's $login, $password and $passwords (the
 # output of state_of_passwords). Returns non-zero if it cannot.
 own_lines() { # CONFIG_FILE
-  local keepalive lines
-  keepalive=$(own_keepalive "$directives")
-  # own_keepalive (redis-declarations.sh) prints "300 overridden" if a 3 that an earlier release saved hides
-  # the administrator's 300.
-  case $keepalive in *' overridden') echo "tcp-keepalive ${keepalive% *}" ;; esac
+  local lines
+  own_keepalive "$directives"
   lines=$(merge_config own) && accepted_lines "$lines" "$1" || return 1
   # With the resync guard off, Redis replicates as the group's user. With it on, an option names the user.
   [ "$own_user" != - ] || printf 'masteruser %s\n' "$(quoted "$login")"

@@ -1,7 +1,7 @@
 # Reads the heartbeat of a program.
 
-# When the program touched its file: "written TIME NOW", "fractions TIME NOW" with the digits after their points,
-# and "age SECONDS" for earlier releases. Nothing: there is no file.
+# When the program touched its file: "written TIME NOW", and "fractions TIME NOW" with the digits after their
+# points. Nothing: there is no file.
 sign_in_file() { # PATH
   local touched now
   if ! touched=$(LC_ALL=C stat -L -c '%Y %y' -- "$root$1" 2>&1); then
@@ -14,8 +14,6 @@ sign_in_file() { # PATH
   printf 'fractions %s %s\n' "${touched##*.}" "${now#*.}"
   touched=${touched%% *} now=${now%.*}
   printf 'written %s %s\n' "$touched" "$now"
-  [ "$now" -ge "$touched" ] || touched=$now
-  printf 'age %s\n' $((now - touched))
 }
 # Whether the program's page answers with status 200 now: "age 0". Debian has bash; curl and wget may be missing.
 sign_in_page() { # URL

@@ -62,7 +62,8 @@ find_end() { # $ends_at and $left, in hundredths of a second
 read_terms() { # $terms, $deadline, $redis_port, $peers, $units and $longest
   longest=''
   read -r terms deadline redis_port peers units <"$run/terms" || return 1
-  # The last peers are marks (controller/adapters/hosts/ssh/lease-command.ts).
+  # The last peers may be marks (controller/adapters/hosts/ssh/lease-command.ts). A controller that sends 0.0.0.0:3
+  # means nothing by it.
   peers=${peers%,0.0.0.0:3}
   case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
 }
@@ -104,10 +105,7 @@ watch_once() { # $interval: the pause (s) before the next check
 watch() {
   local limiter=within patience=1 aliases='' stop_accepted close_failed interval logged_stop='' terms='' redis_port
   local state=none redis_host='' learn_at=0 readmit_at=0 resume_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
-  # For observe: a watch that an older script started is another process.
-  note refuses-all "$$"
-  note kills-on-time "$$"
-  # Also for arm, which leaves a watchdog with the same terms running.
+  # For observe, and for arm, which leaves a watchdog with the same terms running.
   read -r terms _ <"$run/terms"
   note started "$$ $terms"
   within 0.5 raise_priority

@@ -4,12 +4,10 @@
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 
-/**
- * Whether the node supports the mark. An older script neither starts Redis with it, nor removes it in a `take-over`.
- */
+/** Whether the node supports the mark. Its script has to start Redis with it, and remove it in a `take-over`. */
 const canCarryMark = ({ data, host, spec }: NodeFacts): boolean =>
   data?.guard?.canCarryMark === true &&
-  (spec?.ssh === undefined || (host.state === 'answers' && host.keepsMark === true));
+  (spec?.ssh === undefined || (host.state === 'answers' && host.isUnsupported !== true));
 
 /** Returns the ID that all nodes carry, if the group seems to have lost its status and moved to other addresses. */
 export function markOfMovedNodes({

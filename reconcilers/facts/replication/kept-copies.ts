@@ -89,8 +89,7 @@ export function copyHolding(
 ): KeptCopy | undefined {
   const epoch = epochOf(group.status);
   // A snapshot at or past a replica's offset always counts, even one that `hasNoDataBeyond` rejects.
-  // Otherwise the replica would get a snapshot of its own, and older node scripts would replace the fuller
-  // one with that.
+  // The replica's own snapshot would add nothing to it.
   return group.nodes
     .flatMap((node) => [...copiesOnHost(node, epoch, group.wall), ...copiesOnController(node, group.wall)])
     .find((copy) => isReplicaWithin(view, copy) || hasNoDataBeyond(group, view, copy));

@@ -19,7 +19,6 @@ import {
   withEarlier,
   withTemporaryValues,
 } from './earlier-settings.ts';
-import { isOfEarlierRelease } from './imposed-keepalive.ts';
 import {
   ignoresDiskErrors,
   imposedSettings,
@@ -58,9 +57,9 @@ export function withEarlierSettings(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
     if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
-  // A server shows the user's own values only until a controller, of this release or an older one, configures it.
+  // A server shows the user's own values only until a controller configures it.
   for (const node of group.nodes)
-    if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
+    if (node.data !== undefined && !isManaged(node))
       status = withEarlier(status, node.name, userValues(status, node));
   // Keep the record of a temporary value while Redis may still have that value, or while it is wanted.
   const records = temporaryValues(status).filter(({ node: on, name, value }) => {
@@ -94,7 +93,7 @@ function userValues(status: Status, node: NodeFacts): Record<string, string> {
 /** True if Understudy set this `min-replicas-to-write`. Of our values, 1 (`fenced`) is one that a user may also set. */
 function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value: string): boolean {
   const fence = fenceNamed(value);
-  // The Redis chart sets 1 on every pod, and a node without a host counts as a pod. Older releases set 1 on
+  // The Redis chart sets 1 on every pod, and a node without a host counts as a pod. A controller sets 1 on
   // the primary.
   return fence === 'fenced' ? host.state === 'none' || name === currentPrimary : fence !== undefined;
 }

@@ -21,7 +21,7 @@ export const commandLine = '-';
 
 /** A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check. */
 export interface Declaration {
-  /** `enabled` or `disabled` gives the ACL state of a resync guard's `user`. The node script of 0.2.0 omits both. */
+  /** `enabled` or `disabled` gives the ACL state of a resync guard's `user`. */
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;
   readonly place: string;
@@ -47,7 +47,7 @@ export interface LoadedConfig {
 export interface StartupConfig {
   readonly loaded: LoadedConfig;
   /**
-   * What the host found in the config files. undefined: there is no host, it is unreachable, or its script is too old.
+   * What the host found in the config files. undefined: there is no host, or it is unreachable.
    */
   readonly declared: readonly Declaration[] | undefined;
 }

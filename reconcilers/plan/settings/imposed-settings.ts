@@ -6,7 +6,6 @@ import type { RepairKind } from '../../../crd/spec/repair-spec.ts';
 import { dormantFence, fenceSetting, fenceValues, maxLagSeconds } from '../../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { backlogSize, bufferLimit } from './earlier-settings.ts';
-import { keepalive } from './imposed-keepalive.ts';
 import { isBacklogNeeded, restoreBacklog } from './raised-backlog.ts';
 import { isResyncFailing, widenedBuffer } from './resync-buffer.ts';
 import { isDelayUseless, syncDelay } from './sync-delay.ts';
@@ -77,7 +76,7 @@ export const imposedSettings: readonly ImposedSetting[] = [
   },
   {
     name: backlogTtl,
-    // This is 68 years. 0 would do the same, but marks a node of an earlier release (imposed-keepalive.ts).
+    // This is 68 years.
     lasting: '2147483647' /* safeguard: keep-backlog */,
     why: 'After an hour without replicas, a primary would discard its replication ID and seem to have lost its data',
     kept: 'earlierSettings',
@@ -161,13 +160,6 @@ export const imposedSettings: readonly ImposedSetting[] = [
     why: 'Every node must accept the same one',
     kept: 'nowhere',
     undo: 'The new password stays',
-  },
-  {
-    name: keepalive,
-    when: 'your own value, once, where an earlier release has set 3',
-    why: 'With 3, a client is dropped after a network gap of 6 s',
-    kept: 'configFile',
-    undo: 'There is nothing to undo',
   },
 ];
 

@@ -15,7 +15,6 @@ import { asSentence, type Wording, worded } from '../../facts/wording.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { backlogSize, bufferLimit, temporaryOn } from './earlier-settings.ts';
-import { keepalive, withoutOldKeepalive } from './imposed-keepalive.ts';
 import { forcedSettings, imposedSettings, lastingValues } from './imposed-settings.ts';
 import { mayUpdateLogin } from './password-rotation.ts';
 import { canBeReplaced, dormancyChange, wantedFence } from './write-fence.ts';
@@ -49,7 +48,6 @@ export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Stat
       ...comparedSettings,
       ...listens,
       ...(spec.redis.tls?.clientCertFrom === undefined ? [] : certificateSettings),
-      keepalive,
       bufferLimit,
       backlogSize,
       ...logSettings,
@@ -118,11 +116,8 @@ export function configActions(
     if (data === undefined || changesRole(name)) return [];
     const fence =
       isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, isReplaceable) };
-    // `old` undoes an earlier release's `tcp-keepalive`. Its first spread sets that before `repl-backlog-ttl`, by which
-    // such a node is recognised, so an interrupted change is repeated. The second makes `old` win over `everywhere`.
-    const old = withoutOldKeepalive(spec, node);
     // Skip temporary settings, values that would cost keys, persistence or writes, and the lag of a dormant fence.
-    const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
+    const wanted = Object.entries({ ...fence, ...everywhere }).filter(
       ([key]) =>
         temporaryOn(group.status, name, key) === undefined &&
         !isWithheld(node, key) &&

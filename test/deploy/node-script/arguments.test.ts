@@ -87,13 +87,14 @@ onShells('words', (stage) => {
 
   it('that are no numbers are refused', async () => {
     for (const bad of badNumbers) await refuses(['stop', group, bad, unit]);
-    for (const bad of ['', '-1', '08', '$(id)']) await refuses(['copy', group, '1', bad, '/dump.rdb']);
+    for (const bad of ['', '-1', '08', '$(id)'])
+      await refuses(['copy', group, '1', bad, '/dump.rdb', 'a1', '0']);
     for (const bad of ['', '1.', '.5', '1.2.3', '-1', '1e9', '01', '$(id)'])
       await refuses(['arm', group, '1', bad, bootId, 'ab', '3', '6379', '-', unit]);
   });
 
   it('that are no paths are refused', async () => {
-    for (const bad of badPaths) await refuses(['copy', group, '1', '2', bad]);
+    for (const bad of badPaths) await refuses(['copy', group, '1', '2', bad, 'a1', '0']);
     assert.deepEqual(badPaths.filter(isPlainPath), []);
   });
 

@@ -78,7 +78,7 @@ for (const shell of shells)
 
     it('when it cannot write its state', async (t) => {
       const { stage, fenced } = await expiredNode(t, shell);
-      for (const file of ['state', 'refusing', 'refusal', 'ended', 'refuses-all'])
+      for (const file of ['state', 'refusing', 'refusal', 'ended', 'started'])
         await mkdir(join(stage.folder, run, file));
       await fenced('closed');
     });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { chown, readdir, rm, stat, symlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
@@ -9,8 +10,28 @@ import { onShells } from './on-shells.ts';
 
 const folder = `root/var/lib/understudy/${group}/preserved`;
 
+/** Runs a copy, whose first pause lasts until the copy has ended. */
+async function runWhole(stage: NodeStage, command: readonly string[]) {
+  const state = join(stage.root, 'run/understudy', group, 'copying');
+  const usual = (await stage.get('stubs/sleep')) ?? '';
+  await stage.command('sleep', `#!/bin/sh\nwhile grep -qx running '${state}'; do /bin/sleep 0.02; done\n`);
+  const ended = await stage.run(command);
+  await stage.command('sleep', usual);
+  return ended;
+}
+
 async function copy(stage: NodeStage, epoch: number, keep = 5): Promise<string> {
-  const { stdout } = await stage.run(['copy', group, String(epoch), String(keep), '/var/lib/redis/dump.rdb']);
+  // A copy would replace one with the same replication ID.
+  const history = randomBytes(4).toString('hex');
+  const { stdout } = await runWhole(stage, [
+    'copy',
+    group,
+    String(epoch),
+    String(keep),
+    '/var/lib/redis/dump.rdb',
+    history,
+    '0',
+  ]);
   const reported = /^copy (\d+) (\/\S+)$/m.exec(stdout);
   assert.ok(reported, stdout);
   return reported[2] ?? '';
@@ -26,7 +47,7 @@ onShells('copy', (stage) => {
 
   it('keeps the data under a dated name, for root only, and tells its size', async () => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
-    const ended = await stage().run(['copy', group, '7', '3', '/var/lib/redis/dump.rdb']);
+    const ended = await runWhole(stage(), ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '0']);
     assert.equal(verdict(ended), 'done');
     const path = /^copy 9 (\/var\/lib\/understudy\/quantshift\/preserved\/\d{8}T\d{6}Z-epoch7\.rdb)$/m.exec(
       ended.stdout,
@@ -74,7 +95,7 @@ onShells('copy', (stage) => {
     const gate = join(stage().folder, 'gate');
     await stage().command(
       'cp',
-      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do sleep 0.02; done\nexec /bin/cp "$@"\n`,
+      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do /bin/sleep 0.02; done\nexec /bin/cp "$@"\n`,
     );
     const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
     const begun = await stage().run(command);
@@ -96,21 +117,6 @@ onShells('copy', (stage) => {
     await until('it is over', async () => !(await probe(stage())).includes('copying'));
   });
 
-  it('holds up no other order while an older controller waits for it', async () => {
-    await stage().put('root/var/lib/redis/dump.rdb', 'some data');
-    const gate = join(stage().folder, 'gate');
-    await stage().command(
-      'cp',
-      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do /bin/sleep 0.02; done\nexec /bin/cp "$@"\n`,
-    );
-    await stage().command('sleep', '#!/bin/sh\nexec /bin/sleep "$@"\n');
-    const waited = copy(stage(), 7);
-    await until('the copy is under way', async () => /^copying running$/m.test(await probe(stage())));
-    assert.equal(verdict(await stage().run(['stop', group, '7', 'bot.service'])), 'done');
-    await stage().put('gate', '');
-    assert.match(await waited, /-epoch7\.rdb$/);
-  });
-
   it('whose processes were killed is not seen as running', async () => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     await copy(stage(), 7);
@@ -126,7 +132,7 @@ onShells('copy', (stage) => {
     assert.match(verdict(await stage().run(command)), /^refused PreserveImpossible the copy to /);
     assert.match(await probe(stage()), /^copying failed the copy to /m);
     await stage().command('cp', '#!/bin/sh\nexec /bin/cp "$@"\n');
-    assert.equal(verdict(await stage().run(command)), 'done');
+    assert.equal(verdict(await runWhole(stage(), command)), 'done');
     assert.doesNotMatch(await probe(stage()), /^copying/m);
   });
 
@@ -174,7 +180,7 @@ onShells('copy', (stage) => {
     const gate = join(stage().folder, 'gate');
     await stage().command(
       'cp',
-      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do sleep 0.02; done\nexec /bin/cp "$@"\n`,
+      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do /bin/sleep 0.02; done\nexec /bin/cp "$@"\n`,
     );
     await stage().run(['copy', group, '8', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17']);
     assert.match(await remove(first), /^refused HostBusy /);
@@ -189,8 +195,8 @@ onShells('copy', (stage) => {
     const data = join(stage().root, 'var/lib/redis');
     await chown(data, 65534, 65534);
     await symlink(join(stage().root, 'etc/secret'), join(data, 'dump.rdb'));
-    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb'];
-    assert.match(verdict(await stage().run(command)), /^refused PreserveImpossible /);
+    const command = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '0'];
+    assert.match(verdict(await runWhole(stage(), command)), /^refused PreserveImpossible /);
     assert.deepEqual(await copies(), []);
     await rm(join(data, 'dump.rdb'));
     await stage().put('root/var/lib/redis/dump.rdb', 'their own');
@@ -225,7 +231,7 @@ onShells('copy', (stage) => {
   });
 
   it('is refused when there is no such file', async () => {
-    const ended = await stage().run(['copy', group, '7', '3', '/var/lib/redis/dump.rdb']);
+    const ended = await runWhole(stage(), ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '0']);
     assert.match(verdict(ended), /^refused PreserveImpossible there is no file /);
   });
 
@@ -233,7 +239,7 @@ onShells('copy', (stage) => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     const real = '#!/bin/sh\ncase $1 in -f) echo 2 4 ;; *) exec /usr/bin/stat "$@" ;; esac\n';
     await stage().command('stat', real);
-    const ended = await stage().run(['copy', group, '7', '3', '/var/lib/redis/dump.rdb']);
+    const ended = await runWhole(stage(), ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '0']);
     assert.match(verdict(ended), /^refused PreserveImpossible .* 8 bytes free, the copy takes 9$/);
     assert.deepEqual(await copies(), []);
   });
@@ -241,7 +247,7 @@ onShells('copy', (stage) => {
   it('that fails leaves nothing behind', async () => {
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     await stage().command('cp', '#!/bin/sh\nfor last; do :; done; echo half >"$last"; exit 1\n');
-    const ended = await stage().run(['copy', group, '7', '3', '/var/lib/redis/dump.rdb']);
+    const ended = await runWhole(stage(), ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '0']);
     assert.match(verdict(ended), /^refused PreserveImpossible /);
     assert.deepEqual(await copies(), []);
   });

@@ -32,7 +32,7 @@ onShells('epochs', (stage) => {
       ['start', group, '8', unit],
       ['stop', group, '8', unit],
       ...Object.values(hostCommands).map((verb) => [verb, group, '8', unit]),
-      ['copy', group, '8', '2', '/dump.rdb'],
+      ['copy', group, '8', '2', '/dump.rdb', 'a1', '0'],
       ['arm', group, '8', '1010', bootId, 'ab', '3', '6379', '-', unit],
       ['disarm', group, '8'],
     ];

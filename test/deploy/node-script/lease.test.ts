@@ -217,11 +217,14 @@ onShells('observe', (stage) => {
     await arm();
     await stage().put(`${run}/started`, '77 abc1\n');
     await stage().unit(watchdog, 'active', { MainPID: '77' });
-    assert.equal(await lease(), 'armed 1010.5 abc1 long=no');
-    assert.equal(await lease('--lease', '1015', bootId, '3'), 'armed 1015 abc1 long=no stops-redis');
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no refuses-all kills-after=3');
+    assert.equal(
+      await lease('--lease', '1015', bootId, '3'),
+      'armed 1015 abc1 long=no refuses-all stops-redis kills-after=3',
+    );
     assert.equal(await stage().get(`${run}/redis-unit`), `${redis}\n`);
     await stage().unit(watchdog, 'active', { MainPID: '78' });
-    assert.equal(await lease(), 'armed 1015 abc1 long=no');
+    assert.equal(await lease(), 'armed 1015 abc1 long=no refuses-all kills-after=3');
   });
 
   it('says that the watchdog has stopped Redis until another one has started, and not after its stop', async () => {
@@ -266,10 +269,10 @@ onShells('observe', (stage) => {
 
   it('tells that no replica outside the group keeps Redis taking writes, when the watch that runs sees to it', async () => {
     await arm();
-    await stage().put(`${run}/refuses-all`, '77\n');
+    await stage().put(`${run}/started`, '77 abc1\n');
     await stage().unit('understudy-lease-quantshift.service', 'active', { MainPID: '77' });
-    assert.equal(await lease(), 'armed 1010.5 abc1 long=no refuses-all');
-    // One that an older script started meanwhile.
+    assert.equal(await lease(), 'armed 1010.5 abc1 long=no refuses-all kills-after=3');
+    // One that is still starting.
     await stage().unit('understudy-lease-quantshift.service', 'active', { MainPID: '78' });
     assert.equal(await lease(), 'armed 1010.5 abc1 long=no');
   });

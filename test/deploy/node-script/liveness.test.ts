@@ -14,7 +14,7 @@ onShells('sign-of-life', (stage) => {
   const sign = async (kind: string, place: string) => {
     const ended = await stage().run(['sign-of-life', group, kind, place]);
     assert.equal(verdict(ended), 'done');
-    return /^age (\d+)$/m.exec(ended.stdout)?.[1];
+    return livenessInLines(ended.stdout.split('\n')).ageSeconds?.toFixed();
   };
 
   it('of a file is its age, and there is none without a file', async () => {
@@ -23,14 +23,13 @@ onShells('sign-of-life', (stage) => {
     assert.ok(Number(await sign('file', file)) < 60);
   });
 
-  it('of a file from the future keeps its date, and has an age that earlier releases can read', async () => {
+  it('of a file from the future keeps its date', async () => {
     const stamp = Math.floor(Date.now() / 1000) + 86_400;
     await stage().put(`root${file}`, '');
     await utimes(stage().root + file, stamp, stamp);
     const { stdout } = await stage().run(['sign-of-life', group, 'file', file]);
     const read = livenessInLines(stdout.split('\n'));
     assert.deepEqual([read.stamp, Math.round((read.ageSeconds ?? 0) / 3600)], [stamp, -24]);
-    assert.equal(await sign('file', file), '0');
   });
 
   it('of a file has fractions of a second', async () => {

@@ -42,7 +42,7 @@ export async function restingNode(
   await until('the replica acknowledges', isAcknowledged, patiently);
   const start = () => stage.run(['watch', group], { detached: true });
   let watchdog = start();
-  const pid = async () => Number.parseInt((await stage.get(`${run}/refuses-all`)) ?? '', 10);
+  const pid = async () => Number.parseInt((await stage.get(`${run}/started`)) ?? '', 10);
   /** Its process group stands in for the cgroup of its unit. */
   const signalAll = async (signal: NodeJS.Signals) => process.kill(-(await pid()), signal);
   /** As systemd does after it has killed every process of the unit. */

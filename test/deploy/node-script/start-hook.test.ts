@@ -304,16 +304,13 @@ onShells('the generator of the start hook', (stage) => {
     assert.equal(await generate('redis-server@one.service'), '/bin/valkey-server /etc/%i.conf');
   });
 
-  it('leaves a wrapper alone, and every unit once the group is uninstalled or its script is an older one', async () => {
+  it('leaves a wrapper alone, and every unit once the group is uninstalled', async () => {
     await unitFile('lib/systemd/system/redis-server.service', `ExecStart=${usual}`);
     assert.equal(await generate(), undefined);
     await installed();
     await unitFile('lib/systemd/system/redis-server.service', `ExecStart=/usr/bin/docker run ${usual}`);
     assert.equal(await generate(), undefined);
     await unitFile('lib/systemd/system/redis-server.service', `ExecStart=${usual}`, 'RootDirectory=/jail');
-    assert.equal(await generate(), undefined);
-    await unitFile('lib/systemd/system/redis-server.service', `ExecStart=${usual}`);
-    await stage().put('root/node', 'main "$@"\n');
     assert.equal(await generate(), undefined);
   });
 });

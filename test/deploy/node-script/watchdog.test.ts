@@ -72,7 +72,7 @@ onShells('the watch', (stage) => {
   it('does nothing while the lease lasts, but say which process it is', async () => {
     await set(replica(acked));
     assert.deepEqual(await runWatchdog(stage(), { until: '1100' }), ['1001 armed']);
-    assert.match((await stage().get(`${run}/refuses-all`)) ?? '', /^\d+\n$/);
+    assert.match((await stage().get(`${run}/started`)) ?? '', /^\d+ \w+\n$/);
     await ran();
     assert.ok(await stage().hasPermit(equity));
     assert.deepEqual(

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { roleAtStart } from '../../../controller/adapters/hosts/local/redis/redis-config.ts';
 import { StartRecorder } from '../../../controller/adapters/hosts/ssh/start-recorder.ts';
 import { RedisNode } from '../../../controller/adapters/redis/redis-node.ts';
 import { startRecordOf } from '../../../controller/adapters/redis/start-record.ts';
@@ -12,12 +11,10 @@ import { monotonicClock } from '../../../controller/adapters/time/monotonic-cloc
 import { rotatePassword } from '../../../controller/loop/execute/passwords.ts';
 import { persist } from '../../../controller/loop/execute/persist.ts';
 import { applyConfig, setGuard } from '../../../controller/loop/execute/roles.ts';
-import { ConfigFileRoles } from '../../../controller/loop/pass/config-file-roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
-import { endless } from '../../support/fakes/lifetime.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 import { HookedNode } from './hooked-node.ts';
@@ -138,30 +135,16 @@ test('during its first AOF, Redis restarts from its RDB, and saves that at a cle
   assert.equal(await server.keys(), 101);
 });
 
-const ofEarlierRelease =
-  'repl-backlog-ttl 0\nrepl-ping-replica-period 1\nmin-replicas-max-lag 3\ntcp-keepalive 3';
+const rewritten = 'repl-backlog-ttl 0\nrepl-ping-replica-period 1\nmin-replicas-max-lag 3\ntcp-keepalive 3';
 
 for (const [name, lines, own] of [
-  ['its own value', 'tcp-keepalive 77', '77'],
   ['its own 3', 'tcp-keepalive 3', '3'],
-  ['the default', '', '300'],
-  ['the default, if a rewrite has replaced its value', ofEarlierRelease, '300'],
-  ['its own value from above a rewritten one', `tcp-keepalive 77\n${ofEarlierRelease}`, '77'],
+  ['the default, if a rewrite has replaced its value', rewritten, '300'],
+  ['its own value from above a rewritten one', `tcp-keepalive 77\n${rewritten}`, '77'],
 ])
-  test(`a node with the tcp-keepalive of an earlier release gets ${name}, also after a restart`, async (t) => {
-    const { server, machine, restart, setting } = await hooked(t, lines);
-    for (const line of ofEarlierRelease.split('\n')) await server.call('CONFIG', 'SET', ...line.split(' '));
-    const node = connect(t, machine);
-    const withFiles = { ...node, host: { ...node.host, roleAtStart } } as GroupNode;
-    const [files, redis] = [
-      new ConfigFileRoles(endless({ now: Date.now, sleep: async () => undefined })),
-      await node.redis.observe(),
-    ];
-    const observed = () => files.take(withFiles, { redis }).ownKeepalive;
-    await until('the host answers', async () => observed() !== 'pending');
-    const options = { settings: { 'tcp-keepalive': observed() ?? '' }, replicationLogin: false };
-    assert.deepEqual(await applyConfig(withFiles, options, 1), done);
-    assert.equal(await setting('tcp-keepalive'), own);
+  test(`the tcp-keepalive that a node starts with is ${name}`, async (t) => {
+    const { machine, restart, setting } = await hooked(t, lines);
+    assert.deepEqual(await persist(connect(t, machine), 1), done);
     await restart();
     assert.equal(await setting('tcp-keepalive'), own);
   });

@@ -11,7 +11,7 @@ test('an engine that does not answer is reported with its unit and node', () => 
   assert.match(found.message, /engine does not answer/);
 });
 
-test('the faults that an older node script reports of a unit ask once for its update', () => {
+test('faults that the controller does not know ask once for an update of the node script', () => {
   const [found, ...more] = findings('container bot.service untied b', 'container bot.service');
   assert.match(found?.message ?? '', /could run on two nodes. Update that script/);
   assert.deepEqual(more, []);

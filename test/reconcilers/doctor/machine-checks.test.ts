@@ -13,14 +13,6 @@ function finding(reason: string, exam: Partial<ExaminedNode>): Finding | undefin
   return machineFindings(examined).find((one) => one.reason === reason);
 }
 
-test('a script too old to examine its machine is reported, with the command that updates it', () => {
-  const found = finding('script', {
-    examFailure: { reason: 'InvalidArgument', message: 'there is no verb examine' },
-  });
-  assert.match(found?.message ?? '', /on ct100 is older than the controller, so .* were not checked/);
-  assert.match(String(found?.remedies?.map(printed)), /node install --node ct100/);
-});
-
 test('a script of another version is reported, and the current one is not', () => {
   const other = finding('script', { machine: { cutOffFrom: [], isScriptCurrent: false } });
   assert.match(String(other?.remedies?.map(printed)), /node install --node ct100/);

@@ -22,7 +22,7 @@ export async function underFolderLock<T>(
   kind: FolderLock = 'programs',
 ): Promise<T> {
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 32);
-  // The `programs` lock has no suffix, to match earlier releases, which have only this lock.
+  // The `programs` lock has no suffix. Its name must not change, or two controllers could each hold one.
   const address = `\0understudy-host:${name}${kind === 'programs' ? '' : `:${kind}`}`;
   const deadline = new Deadline(lockTimeoutMs);
   for (;;) {

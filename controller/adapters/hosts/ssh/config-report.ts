@@ -17,10 +17,7 @@ export function decodedWord(word: string): Buffer {
 
 const decodedText = (word: string): string => remoteText(decodedWord(word).toString());
 
-/**
- * Parses redis-declarations.sh's report of a node's redis.conf: its `replicaof` and, from newer scripts,
- * other settings.
- */
+/** Parses redis-declarations.sh's report of a node's redis.conf: its `replicaof`, users and modules. */
 export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined {
   const [, file, replicaOf] = lines.flatMap((line) => /^role (\/.*\S) (\S+ \S+)\s*$/.exec(line) ?? []);
   if (file === undefined || replicaOf === undefined) return undefined;
@@ -29,12 +26,10 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
     const kind = declarationKinds.find((one) => one === word);
     return kind === undefined ? [] : [{ kind, name: decodedText(name), place: decodedText(place) }];
   });
-  const [, keepalive] = lines.flatMap((line) => /^keepalive (\d+)/.exec(line) ?? []);
   return {
     file: decodedText(file),
     replicaOf: decodedText(replicaOf),
     ...(lines.includes('declarations') ? { declared } : {}),
-    ...(keepalive === undefined ? {} : { keepalive }),
   };
 }
 

@@ -34,15 +34,9 @@ export interface LeaseCommand {
   readonly input: string;
 }
 
-/**
- * Encodes two settings as the ports of fake peers, which an older script takes for replicas that never connect.
- * `0.0.0.0:SECONDS`, sent only for a long lease, is the longest time by which a replica extends that lease. `0.0.0.0:3`
- * tells the script of commit c86ff7c that three checks in a row may fail. The current script ignores it.
- */
-const dummyPeers = (seconds: number): string[] => [
-  ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),
-  '0.0.0.0:3',
-];
+/** For a long lease, the script reads the longest extension by a replica from the port of a last, fake peer. */
+const extensionPeer = (seconds: number): string[] =>
+  seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : [];
 
 export type RedisAccess = Pick<WatchdogOptions, 'redisPort' | 'username' | 'password' | 'ca' | 'client'>;
 
@@ -62,7 +56,7 @@ export function leaseCommand(
   const args = [
     String(stopDeadlineSeconds),
     String(redisPort),
-    addresses.length === 0 ? '-' : [...addresses, ...dummyPeers(seconds)].join(','),
+    addresses.length === 0 ? '-' : [...addresses, ...extensionPeer(seconds)].join(','),
     ...units,
   ];
   // `seconds` is hashed too: a renewal never shortens a lease, so a shorter one needs a new `arm`.

@@ -2,7 +2,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { Deadline } from '../../time/deadline.ts';
 import type { NodeScript, ScriptCall, ScriptMode } from './node-script.ts';
 import { isScriptArg } from './script-args.ts';
-import { failureOf, greeting, previousGreeting, type ScriptReply, scriptReply } from './script-reply.ts';
+import { failureOf, greeting, type ScriptReply, scriptReply } from './script-reply.ts';
 import type { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
@@ -28,7 +28,7 @@ const minTimeShare = 0.25;
 const serveCommand = 'understudy-node serve';
 /** The read-only verbs that `serveCommand` accepts. */
 const probeVerbs = ['observe', 'role-at-start', 'clock'];
-/** The verbs that the current `serveCommand` also accepts: those that clients and programs wait for. */
+/** The verbs that `serveCommand` also accepts: those that clients and programs wait for. */
 const commandVerbs = [
   'start',
   'stop',
@@ -46,10 +46,6 @@ interface ScriptInfo {
   readonly session: SshSession;
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
-  readonly servesCommands: boolean;
-  readonly servesClock: boolean;
-  /** True if the script speaks the previous protocol version: `node install` has not been run since the upgrade. */
-  readonly isFormer: boolean;
   readonly foundAt: number;
 }
 
@@ -57,7 +53,7 @@ interface ScriptInfo {
  * Runs the verbs (subcommands) of deploy/understudy-node on one host, over the serve channel where possible.
  * A command uses its own session if it is slow, needs input or finds the serve channel busy. It is sent once:
  * if the channel closes, the next probe shows the outcome. A timeout closes the channel, so a late reply cannot be
- * mistaken for a new one. With an older or piped script, or with `MaxSessions 1`, each probe uses its own session.
+ * mistaken for a new one. With a piped script, or with `MaxSessions 1`, each probe uses its own session.
  */
 export class NodeCommands {
   readonly #connection: SshConnection;
@@ -91,10 +87,9 @@ export class NodeCommands {
     if ('state' in remote) return remote;
     if (deadline.left < minMs) return this.#loginPending();
     const { session } = remote;
-    const supportedCall = remote.isFormer ? withoutDeadline(call) : call;
-    const command = this.#script.command(remote.mode, this.#user, supportedCall);
+    const command = this.#script.command(remote.mode, this.#user, call);
     const ran =
-      (await this.#tryServeChannel(remote, supportedCall, deadline)) ??
+      (await this.#tryServeChannel(remote, call, deadline)) ??
       (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
     return { ran, reply: scriptReply(ran) };
   }
@@ -132,13 +127,8 @@ export class NodeCommands {
     const { verb, args } = call;
     if (!remote.servesProbes || session.isServeBusy) return undefined;
     const line = [verb, ...args].join(' ');
-    if (remote.servesCommands && commandVerbs.includes(verb)) {
-      const result = await session.runServed(line, limitOf(session, deadline));
-      // The script may have been replaced with an older one, which accepts no commands on this channel.
-      if (result?.kind === 'lost') this.#scriptInfos.delete(session);
-      return result;
-    }
-    if (!probeVerbs.includes(verb) || (verb === 'clock' && !remote.servesClock)) return undefined;
+    if (commandVerbs.includes(verb)) return session.runServed(line, limitOf(session, deadline));
+    if (!probeVerbs.includes(verb)) return undefined;
     const ran = await session.ask(line, serveCommand, limitOf(session, deadline));
     if (ran === undefined)
       this.#scriptInfos.set(session, { ...remote, servesProbes: false, foundAt: performance.now() });
@@ -174,10 +164,8 @@ export class NodeCommands {
       const remote: ScriptInfo = {
         session,
         mode: forced === undefined ? 'piped' : 'forced',
-        servesProbes: forced?.includes('serves looks') === true,
-        servesCommands: forced?.includes('serves orders') === true,
-        servesClock: forced?.includes('serves clock') === true,
-        isFormer: forced !== undefined && ran.stdout.startsWith(`${previousGreeting}\n`),
+        // The last of the `serves` lines: a script without it could drop a command that is sent over the channel.
+        servesProbes: forced?.includes('serves clock') === true,
         foundAt: performance.now(),
       };
       this.#scriptInfos.set(session, remote);
@@ -192,9 +180,3 @@ export class NodeCommands {
 
 const limitOf = (session: SshSession, deadline: Deadline): number =>
   Math.max(deadline.left, session.minLimitMs);
-
-/** Reduces a command's `EPOCH/UNTIL/BOOT` to the epoch, for a script of the previous protocol version. */
-const withoutDeadline = (call: ScriptCall): ScriptCall => ({
-  ...call,
-  args: call.args.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),
-});

@@ -1,6 +1,6 @@
 import type { Liveness } from '../../../ports/liveness.ts';
 
-/** Parses a heartbeat's age from deploy/node/units/heartbeats.sh. HTTP checks and older scripts give no timestamp. */
+/** Parses a heartbeat's age from deploy/node/units/heartbeats.sh. An HTTP check gives no timestamp. */
 export function livenessInLines(lines: readonly string[]): Liveness {
   const answer = lines.join('\n');
   const [, written, now] = /^written (\d+) (\d+)$/m.exec(answer) ?? [];

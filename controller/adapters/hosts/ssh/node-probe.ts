@@ -1,4 +1,3 @@
-import { isAddressUnit } from '../../../../crd/spec/address-spec.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { listedCopies, parseIndexLine } from '../../../ports/files/copy-index.ts';
@@ -52,7 +51,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   const views = names.map((name, index) => {
     // `programView` takes a systemd job (`Job=`) on a stopped unit for a queued start, so drop those that are stops.
     const [own = [], ...ofJobs] = [showBlocks.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
-      block.filter((line) => !isQueuedStop(line, name, byKey)),
+      block.filter((line) => !isQueuedStop(line, byKey)),
     );
     const view = isTimer(name)
       ? timerView(name, { lines: own, jobs: ofJobs, unguarded }, uptime)
@@ -86,7 +85,6 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     ...(byKey.has('address') ? { addressSetUp: remoteText(byKey.get('address') ?? '') } : {}),
     ...(byKey.has('address-taken') ? { addressTaken: remoteText(byKey.get('address-taken') ?? '') } : {}),
     ...(byKey.has('starts-with') && { startRecord: byKey.get('starts-with'), hasStartHook: true }),
-    ...(byKey.has('keeps-mark') && { keepsMark: true }),
     ...(assignment && { assignment }),
     ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchdogSeconds: Math.max(0, uptime - endedAt) }),
@@ -96,18 +94,15 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   };
 }
 
-/**
- * True if the `Job=ID` line is in `queued-stops`. Older scripts lack that list: assume so for a virtual IP at shutdown.
- */
-function isQueuedStop(line: string, unit: string, byKey: ReadonlyMap<string, string>): boolean {
-  if (!line.startsWith('Job=')) return false;
-  const stops = byKey.get('queued-stops')?.split(' ');
-  return stops?.includes(line.slice('Job='.length)) ?? (isAddressUnit(unit) && byKey.has('leaving'));
+/** True if the `Job=ID` line is in `queued-stops`. */
+function isQueuedStop(line: string, byKey: ReadonlyMap<string, string>): boolean {
+  const stops = byKey.get('queued-stops')?.split(' ') ?? [];
+  return line.startsWith('Job=') && stops.includes(line.slice('Job='.length));
 }
 
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
 
-/** Parses `gate-watch INDEX on|off [READ]`. An older script prints none. */
+/** Parses `gate-watch INDEX on|off [READ]`. */
 function parseGateWatch(
   lines: readonly string[],
   index: number,
@@ -121,7 +116,7 @@ const withCpu = (unit: UnitView, centiseconds: number | undefined): UnitView =>
   centiseconds === undefined ? unit : { ...unit, cpuSeconds: centiseconds / 100 };
 
 /**
- * Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script prints none.
+ * Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`.
  */
 function parseCopies(
   lines: readonly string[],
@@ -133,7 +128,6 @@ function parseCopies(
   const [state, why] = splitAt(byKey.get('copying') ?? '', ' ');
   const unlistedCopies = parseNumber(byKey.get('unlisted-copies'), /^\d+$/);
   return {
-    // An older script lists every snapshot.
     ...(byKey.has('copies') ? listedCopies(copies) : {}),
     ...(unlistedCopies === undefined ? {} : { unlistedCopies }),
     ...(state === 'running' ? { copying: { state } } : {}),

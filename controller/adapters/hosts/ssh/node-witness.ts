@@ -1,5 +1,4 @@
-import { isTimer } from '../../../../crd/spec/unit-spec.ts';
-import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import type { HostView, LeaseView } from '../../../../reconcilers/facts/observation.ts';
 import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { LeaseOptions } from '../../../ports/host.ts';
 import type { Deadline } from '../../time/deadline.ts';
@@ -8,7 +7,6 @@ import type { NodeCommands } from './node-commands.ts';
 import { type NodeProbe, parseProbe } from './node-probe.ts';
 import type { NodeScript } from './node-script.ts';
 import { isEpoch } from './script-args.ts';
-import type { ScriptReply } from './script-reply.ts';
 import { scriptSupport } from './supported-scripts.ts';
 import type { Unreached } from './transport/ssh-login.ts';
 
@@ -43,10 +41,9 @@ interface Renewal {
 export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
-  readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #clock = new NodeClock();
-  /** Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays that. */
+  /** Whether the watchdog can turn on a dormant write fence. Only then is `holdsFence` sent, which delays that. */
   #wakesFence = false;
   /** As of the last answered probe. undefined: the script accepts no long lease. */
   #isLeaseLong: boolean | undefined;
@@ -146,7 +143,7 @@ export class NodeWitness {
     deadline: Deadline,
   ): Promise<{ readonly probe: NodeProbe; readonly isRenewed: boolean } | Unreached> {
     const { group, redisUnit, units } = this.#options;
-    const names = [redisUnit, ...this.#refusedUnits.without(units)];
+    const names = [redisUnit, ...units];
     const lease = renewal === undefined ? [] : this.#leaseArgs(renewal);
     this.#wakesFence = false;
     // A probe that says nothing of a long lease shortens it.
@@ -158,23 +155,22 @@ export class NodeWitness {
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
-    // The script may have been replaced with an older one.
+    // The script may have been replaced with an unsupported one, which knows no long lease.
     if (reply.kind === 'refused') this.#isLeaseLong = undefined;
-    if (this.#refusedUnits.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
     const parsed = parseProbe(reply.value, names);
     if (parsed === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
     this.#clock.note(parsed.bootId, parsed.uptime, ran);
     this.#wakesFence = parsed.lease.wakesFence === true;
     this.#isLeaseLong = parsed.lease.isLong;
-    const all = units.map((name) => parsed.units.find((unit) => unit.name === name) ?? refusedView(name));
-    this.#unitsNotSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
+    this.#unitsNotSetUp = new Set(
+      parsed.units.filter((unit) => unit.notSetUp === true).map((unit) => unit.name),
+    );
     const version = reply.value.find((line) => line.startsWith('script '))?.slice('script '.length);
     const support = scriptSupport(version, this.#options.script);
     const script = support === 'unsupported' ? support : this.#doubtAbout(parsed.lease, version);
     const probe: NodeProbe = {
       ...parsed,
-      units: all,
       lease: { ...parsed.lease, ...(parsed.lease.state !== 'absent' && script && { script }) },
       ...(support !== 'current' && { isOutdated: true }),
       ...(support === 'unsupported' && { isUnsupported: true }),
@@ -302,46 +298,3 @@ class NodeClock {
     return { until: (Math.floor(Math.max(until, 0) * 100) / 100).toFixed(2), bootId: reading.bootId };
   }
 }
-
-/** After this long (ms) refused units are probed again: `node install` may have been run. */
-const retryRefusedMs = 10_000;
-
-/** Units for which an older installed script refuses the whole probe. Later probes leave them out. */
-class RefusedUnits {
-  readonly #names = new Set<string>();
-  #since = 0;
-
-  /** Remembers the units of `asked` that the reply refuses, and returns whether there are any. */
-  note(reply: ScriptReply, asked: readonly string[]): boolean {
-    const names = refusedAmong(asked, reply);
-    if (names.length === 0) return false;
-    if (this.#names.size === 0) this.#since = performance.now();
-    for (const name of names) this.#names.add(name);
-    return true;
-  }
-
-  without(units: readonly string[]): readonly string[] {
-    if (performance.now() - this.#since > retryRefusedMs) this.#names.clear();
-    return units.filter((name) => !this.#names.has(name));
-  }
-}
-
-function refusedAmong(asked: readonly string[], reply: ScriptReply): readonly string[] {
-  if (reply.kind !== 'refused') return [];
-  // A script that knows no timers takes their names for invalid.
-  if (reply.reason === 'InvalidArgument') return asked.filter(isTimer);
-  // `NotAllowed bot.service is not set up …`
-  const [name] = reply.message.split(' ');
-  return reply.reason === 'NotAllowed' ? asked.filter((unit) => unit === name) : [];
-}
-
-/** Stands in for a unit that could not be probed. A timer counts as running, so that it starts on no other node. */
-const refusedView = (name: string): UnitView => ({
-  name,
-  ...(isTimer(name) ? { state: 'running', needsNewerScript: true } : { state: 'unknownUnit' }),
-  result: 'success',
-  restarts: 0,
-  enabledAtBoot: false,
-  restartsItself: false,
-  notSetUp: true,
-});

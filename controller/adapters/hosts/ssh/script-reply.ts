@@ -7,8 +7,6 @@ import type { Ran } from './transport/ssh-session.ts';
 
 /** The first line of every reply of deploy/understudy-node, with the version of the protocol. */
 export const greeting = 'understudy-node 2';
-/** The previous version. Its commands carry no deadline, so it also runs one that arrives late. */
-export const previousGreeting = 'understudy-node 1';
 
 /** The lines between the greeting and the final status line. */
 export type ScriptReply = Reply<readonly string[]>;
@@ -25,7 +23,7 @@ export function scriptReply(ran: Ran): ScriptReply {
   if (lines.pop() !== '') return unknown('its answer is cut off');
   const [first] = lines;
   const last = lines.length > 1 ? (lines.at(-1) ?? '') : '';
-  if (first !== greeting && first !== previousGreeting)
+  if (first !== greeting)
     return unknown(`it answered with something else than ${greeting}: ${remoteText(first ?? '')}`);
   if (last === 'done') return { kind: 'done', value: lines.slice(1, -1) };
   const refusal = /^refused ([A-Za-z]+) ?(.*)$/.exec(last);

@@ -56,7 +56,6 @@ interface SavedPassword {
 /** Time limits (s) on the host. Units have their own stop timeout, and another command may have to finish first. */
 const limits = {
   command: 15,
-  copy: 600,
   examine: 20,
   reach: 2,
   readCopy: 3_600,
@@ -72,10 +71,6 @@ const limits = {
 const commandSeconds = 3;
 /** Network allowance (ms), added to each of `limits`. */
 const networkMs = 2_500;
-
-/** An installed script of an earlier release refuses a verb or an argument that it does not know. */
-const isFromOldScript = (reply: Outcome): boolean =>
-  reply.kind === 'refused' && reply.reason === 'InvalidArgument';
 
 /** Controls a node's systemd host over SSH. The methods run verbs (subcommands) of deploy/understudy-node there. */
 export class SshHost implements Required<HostPort> {
@@ -112,15 +107,11 @@ export class SshHost implements Required<HostPort> {
   }
 
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    const firstTry = await this.#runOnUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
-    return isFromOldScript(firstTry) ? this.stopUnits(units, epoch) : firstTry;
+    return this.#runOnUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
   }
 
   async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
-    const outcome = await this.#runOnUnits(hostCommands[command], [this.#options.redisUnit], epoch);
-    return command === 'stopReplaced' && isFromOldScript(outcome)
-      ? this.runCommand('stopRedis', epoch)
-      : outcome;
+    return this.#runOnUnits(hostCommands[command], [this.#options.redisUnit], epoch);
   }
 
   async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
@@ -128,12 +119,7 @@ export class SshHost implements Required<HostPort> {
     if (!isPlainPath(path))
       return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
     // The protocol has a number of snapshots to keep. This one makes no node script delete any.
-    const args = ['1000000', path];
-    const firstTry = await this.#runWithEpoch('copy', epoch, [...args, replicationId, String(offset)]);
-    // An older script accepts no replication ID or offset, and answers only when the copy is complete.
-    const reply = isFromOldScript(firstTry)
-      ? await this.#runWithEpoch('copy', epoch, args, limits.copy)
-      : firstTry;
+    const reply = await this.#runWithEpoch('copy', epoch, ['1000000', path, replicationId, String(offset)]);
     if (reply.kind !== 'done') return reply;
     if (reply.value.includes('copying running')) return { kind: 'done', value: 'underway' };
     const copied = reply.value
@@ -148,9 +134,7 @@ export class SshHost implements Required<HostPort> {
     return this.#ask('examine', args, limits.examine);
   }
 
-  /**
-   * Whether the host can connect to the endpoint. Always false with an older installed script, which refuses the verb.
-   */
+  /** Whether the host can connect to the endpoint. */
   async reaches({ host, port }: Endpoint): Promise<boolean> {
     const result = await this.#ask('reach', [`${host}:${port}`], limits.reach);
     return result.kind === 'done' && result.value.includes(`reaches ${host}:${port} yes`);
@@ -198,14 +182,10 @@ export class SshHost implements Required<HostPort> {
   async removeCopy(path: string): Promise<Outcome> {
     if (!isPlainPath(path)) return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
     const result = await this.#ask('remove-copy', [path], limits.command);
-    if (result.kind === 'done') return { kind: 'done' };
-    // The path is valid, so it is the verb that the script does not know.
-    return isFromOldScript(result) ? refused('NotSupported', result.message) : result;
+    return result.kind === 'done' ? { kind: 'done' } : result;
   }
 
-  /**
-   * Reads the role in the node's redis.conf. Returns undefined on any failure, as when an older script lacks the verb.
-   */
+  /** Reads the role in the node's redis.conf. Returns undefined on any failure. */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;
     const args = [this.#options.group, configFile];
@@ -298,16 +278,11 @@ export class SshHost implements Required<HostPort> {
   /**
    * Runs a verb with the epoch and an expiry time, so that the node refuses a replaced controller or a delayed command.
    */
-  async #runWithEpoch(
-    verb: string,
-    epoch: number,
-    args: readonly string[],
-    limitSeconds: number = limits.command,
-  ): Promise<ScriptReply> {
+  async #runWithEpoch(verb: string, epoch: number, args: readonly string[]): Promise<ScriptReply> {
     if (!isEpoch(epoch)) return refused('EpochTooOld', `${epoch} is no epoch.`);
     const until = await this.#witness.until(commandSeconds);
     const epochArg = until === undefined ? String(epoch) : `${epoch}/${until}`;
-    const reply = await this.#call({ verb, args: [epochArg, ...args], limitSeconds });
+    const reply = await this.#call({ verb, args: [epochArg, ...args], limitSeconds: limits.command });
     if ('state' in reply)
       return reply.state === 'unusable' ? refused('HostUnusable', reply.detail) : unknown(reply.detail);
     // The command only arrived too late, which is no refusal of the action itself. The caller can probe again

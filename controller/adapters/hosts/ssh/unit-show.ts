@@ -51,7 +51,7 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   if (isDown && !lingers && unstartableLoadStates.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: lingers ? 'stopping' : state, result: values.get('Result') ?? 'success' };
-  // Only a script that prints `Leftovers` kills them before a start. An older one would start the program beside them.
+  // Only a script that prints `Leftovers` kills them before a start. Any other would start the program beside them.
   if (lingers && values.has('Leftovers')) return { ...view, endedAs: state };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
@@ -62,7 +62,7 @@ export function redisUnitView(name: string, lines: readonly string[], uptime: nu
   const values = new Map(lines.map((line) => splitAt(line, '=')));
   const view = unitView(name, [...lines, ...mainProcessOutcome(values)], uptime);
   if (view === undefined) return undefined;
-  // A unit that systemd has generated for an init script cannot be `enabled`. An older script omits WantedBy.
+  // A unit that systemd has generated for an init script cannot be `enabled`.
   const isGeneratedForBoot = values.get('UnitFileState') === 'generated' && values.get('WantedBy') !== '';
   const isUntracked = view.state === 'running' && view.mainPid === undefined;
   return { ...view, ...(isGeneratedForBoot && { enabledAtBoot: true }), ...(isUntracked && { isUntracked }) };
@@ -101,7 +101,7 @@ function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastEx
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
-/** Reads Type=, which an older script omits. With RemainAfterExit= a oneshot counts as running until it is stopped. */
+/** Reads Type=. With RemainAfterExit= a oneshot counts as running until it is stopped. */
 function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesReady' | 'runsOnce'> {
   const type = values.get('Type');
   if (type === 'notify' || type === 'notify-reload') return { notifiesReady: true };

@@ -30,7 +30,7 @@ interface SaveStamp {
 export type SaveKind = 'configRewrites' | 'aclSaves';
 
 /**
- * Widths in hex digits. With the run ID they fill a SHA-256 hash. 0.2.0 left `hasAclSaveFailed` and `aclLoads` zero.
+ * Widths in hex digits. With the run ID they fill a SHA-256 hash.
  */
 const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves: 6 } as const;
 

@@ -15,7 +15,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { untilTrue } from '../follow-status.ts';
 
 /**
- * How long (ms) a controller has to accept a task. Only this timeout reveals an earlier release, which ignores tasks.
+ * How long (ms) a controller has to accept a task.
  */
 const acceptMs = 10_000;
 /** How often (s) a waiting command checks that the controller still runs. */
@@ -46,7 +46,7 @@ export async function askController(
     const entry = await awaitTask(access, { id, limitMs: timeLimitMs(task) }, control);
     if (entry === undefined)
       return {
-        notTaken: `No controller accepted the request within ${acceptMs / 1000} s (it may be an earlier release)`,
+        notTaken: `No controller accepted the request within ${acceptMs / 1000} s`,
       };
     const reply = unseal(entry.result ?? '', privateKey);
     if ('code' in reply) throw new UnderstudyError(reply.code, reply.message);

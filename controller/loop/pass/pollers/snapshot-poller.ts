@@ -185,12 +185,11 @@ async function deleteSnapshot(
 ): Promise<SnapshotEvent> {
   const id = keptId(snapshot);
   const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(snapshot.path);
-  if (outcome !== undefined && outcome.kind !== 'done' && outcome.reason !== 'NotSupported')
-    throw new Error(outcome.message);
+  if (outcome !== undefined && outcome.kind !== 'done') throw new Error(outcome.message);
   of.dueAt = Number.POSITIVE_INFINITY;
   if (outcome?.kind === 'done') return { id };
   of.failures = Number.POSITIVE_INFINITY;
-  return { id, problem: 'Its node script is too old to delete snapshots.' };
+  return { id, problem: 'Its host cannot delete snapshots.' };
 }
 
 function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryView | undefined {

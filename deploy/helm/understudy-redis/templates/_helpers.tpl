@@ -1,6 +1,6 @@
 {{/*
 `helm upgrade --reuse-values` takes the defaults of the installed chart instead of values.yaml, so the templates must
-work without any value that an earlier release lacks. Template names are shared with a parent chart, hence the prefix.
+work without any value that the stored ones lack. Template names are shared with a parent chart, hence the prefix.
 */}}
 
 {{/* The name of the group and the StatefulSet. Kubernetes appends 11 characters to it, for a label of at most 63. */}}

@@ -140,19 +140,19 @@ test('a failed comparison is retried with backoff', async () => {
   assert.deepEqual(starts, [0, 1_000, 3_000, 7_000]);
 });
 
-for (const [reason, comparisons] of [
-  ['HostBusy', 2],
-  ['NotSupported', 1],
-] as const)
-  test(`a deletion that is refused with ${reason} leads to ${comparisons - 1} further comparisons`, async () => {
-    const { jobs, removed, clock, probe, compare } = polled({ kind: 'refused', reason, message: '' });
-    await compare();
-    await probe({ status: recorded('Redundant') });
-    await setImmediate();
-    clock.at = 86_400_000;
-    await probe({ status: recorded('Redundant') });
-    assert.deepEqual([jobs.length, removed.length], [comparisons, 1]);
+test('a deletion that is refused leads to one further comparison', async () => {
+  const { jobs, removed, clock, probe, compare } = polled({
+    kind: 'refused',
+    reason: 'HostBusy',
+    message: '',
   });
+  await compare();
+  await probe({ status: recorded('Redundant') });
+  await setImmediate();
+  clock.at = 86_400_000;
+  await probe({ status: recorded('Redundant') });
+  assert.deepEqual([jobs.length, removed.length], [2, 1]);
+});
 
 const inTheWay = { ...snapshot, pruning: true };
 

@@ -32,13 +32,6 @@ test('a job that runs on the standby is stopped, and the timer waits for that', 
   assert.deepEqual(startUnitsOn(group, primary, []).actions, []);
 });
 
-test('a timer starts nowhere while the script of one node is too old to see it', () => {
-  const group = withTimer({}, { state: 'running', notSetUp: true, needsNewerScript: true });
-  const { actions, blocked } = startUnitsOn(group, nodeOf(group, 'ct100'), []);
-  assert.deepEqual(actions, []);
-  assert.match(blocked?.message ?? '', /script on ct101 is too old for timers.*node install --node ct101/);
-});
-
 test('a rollout does not wait for a timer to load', () => {
   assert.deepEqual(programsOf({ units: [{ name }, { name: 'bot.service' }] }), [{ name: 'bot.service' }]);
 });

@@ -82,15 +82,13 @@ test('a primary lets its replicas wait before a full sync, unless the group asks
 async function setOver(
   settings: Readonly<Record<string, string>>,
   redis: Partial<FailoverGroupSpec['redis']> = {},
-  fromHost: { ownKeepalive?: string } = {},
 ): Promise<unknown> {
   const group = await settledGroup(['a', 'b']);
   const shown = (node: 'a' | 'b') => ({ config: { ...group.world.get(node).config, ...settings } });
   const seen = withRedis(await group.situation(), { a: shown('a'), b: shown('b') });
   const spec = { ...seen.spec, redis: { ...seen.spec.redis, ...redis } };
-  const nodes = seen.observation.nodes.map((node) => ({ ...node, ...fromHost }));
-  return reconcile({ ...seen, spec, observation: { ...seen.observation, nodes } }).actions.flatMap(
-    (action) => (action.kind === 'applyConfig' ? [[action.node, action.settings]] : []),
+  return reconcile({ ...seen, spec }).actions.flatMap((action) =>
+    action.kind === 'applyConfig' ? [[action.node, action.settings]] : [],
   );
 }
 const onBoth = (settings: Readonly<Record<string, string>>) => [
@@ -99,28 +97,9 @@ const onBoth = (settings: Readonly<Record<string, string>>) => [
 ];
 
 const forever = { 'repl-backlog-ttl': '2147483647' };
-const ofEarlierRelease = {
-  'tcp-keepalive': '3',
-  'repl-backlog-ttl': '0',
-  'repl-ping-replica-period': '1',
-  'min-replicas-max-lag': '3',
-};
 
-test("the user's tcp-keepalive is left alone, even if it is 3", async () => {
-  for (const value of ['300', '0', '3'])
-    assert.deepEqual(await setOver({ ...ofEarlierRelease, ...forever, 'tcp-keepalive': value }), []);
-  const unmanaged = { ...ofEarlierRelease, 'repl-backlog-ttl': '3600' };
-  assert.deepEqual(await setOver(unmanaged), onBoth(forever));
-});
-
-test("an earlier release's tcp-keepalive is taken back, unless the spec names one", async () => {
-  assert.deepEqual(await setOver(ofEarlierRelease), onBoth({ 'tcp-keepalive': '300', ...forever }));
-  assert.deepEqual(await setOver(ofEarlierRelease, {}, { ownKeepalive: 'pending' }), []);
-  assert.deepEqual(
-    await setOver(ofEarlierRelease, {}, { ownKeepalive: '77' }),
-    onBoth({ 'tcp-keepalive': '77', ...forever }),
-  );
-  assert.deepEqual(await setOver(ofEarlierRelease, { config: { 'tcp-keepalive': '3' } }), onBoth(forever));
+test("the user's tcp-keepalive is left alone", async () => {
+  for (const value of ['300', '0', '3']) assert.deepEqual(await setOver({ 'tcp-keepalive': value }), []);
 });
 
 test('a primary keeps its history however long it has no replica: with another one it seems to have lost its data', async () => {

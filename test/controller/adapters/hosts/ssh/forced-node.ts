@@ -10,8 +10,6 @@ export interface NodeState {
   lease: string;
   /** The hash of its script; absent: that of the controller's. */
   script?: string;
-  /** The version of the protocol that its script speaks; absent: the present one. */
-  readonly protocol?: number;
 }
 
 /** Lines that the script prints after its greeting, verdict included; undefined: as a healthy node does. */
@@ -23,7 +21,7 @@ export function forcedNode(state: NodeState, verb: Verb = () => undefined): Answ
     const [program, ...args] = command.split(' ');
     if (program !== 'understudy-node') return say(channel, '', 1, 'only understudy-node is run here\n');
     const lines = verb(args, await stdin) ?? healthy(state, args);
-    say(channel, `understudy-node ${state.protocol ?? 2}\n${lines}\n`);
+    say(channel, `understudy-node 2\n${lines}\n`);
   };
 }
 

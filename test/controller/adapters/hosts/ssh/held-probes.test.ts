@@ -49,15 +49,6 @@ test('looks and orders go over one channel', async (context) => {
   assert.deepEqual(verbs(), ['hello', 'serve']);
 });
 
-test('an order that a script of an older version does not take there is a command of its own', async (context) => {
-  const { stage, server, verbs } = await installedHost(context);
-  await stage.installed((text) => text.replace('\\nserves orders', ''));
-  const host = hostAt(context, server.login());
-  await probe(host);
-  assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
-  assert.deepEqual(verbs(), ['hello', 'serve', 'start']);
-});
-
 test('two looks at once are both answered', async (context) => {
   const { server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
@@ -77,7 +68,7 @@ test('a script that was replaced in place answers the very next look', async (co
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve']);
 });
 
-test('a script of an older version is asked by a command each time, until node install brings a newer one', async (context) => {
+test('a script that serves nothing is asked by a command each time, until node install replaces it', async (context) => {
   const { server, verbs } = await installedHost(context);
   const { answer } = server;
   server.answer = forcedNode({ uptime: 1000, epoch: 3, lease: 'absent - -' });
@@ -91,7 +82,7 @@ test('a script of an older version is asked by a command each time, until node i
   assert.deepEqual(verbs().slice(4), ['hello', 'serve']);
 });
 
-test('a script that was replaced by an older one is asked by a command each time', async (context) => {
+test('a script that was replaced by one that serves nothing is asked by a command each time', async (context) => {
   const { stage, server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
   await probe(host);
@@ -140,19 +131,6 @@ test('a look that hangs delays no order, and the next look is answered', async (
   await stage.command('systemctl', usual);
   await until('it answers again', async () => (await host.observe()).state === 'answers');
   assert.equal((await probe(host)).units[0]?.state, 'running');
-});
-
-test('an older script that somebody puts there costs one order at most', async (context) => {
-  const { stage, server } = await installedHost(context);
-  const host = hostAt(context, server.login());
-  await probe(host);
-  const older = (text: string): string =>
-    text.replace('\\nserves orders', '').replace(/^ *'start '\* \| 'stop '.*\n/m, '');
-  await stage.installed(older);
-  await probe(host);
-  assert.equal((await host.startUnits(['bot.service'], 3)).kind, 'unknown');
-  await probe(host);
-  assert.deepEqual(await host.startUnits(['bot.service'], 3), { kind: 'done' });
 });
 
 /** A command to start a program there, which takes until the test releases it. */

@@ -67,7 +67,6 @@ test('a host tells which role the config files of its Redis give at a start', as
     file: '/etc/redis/redis.conf',
     replicaOf: 'no one',
     declared: [include, unread(include.name), unread('-')],
-    keepalive: '300',
   };
   assert.deepEqual(await host.roleAtStart('/etc/redis/redis.conf'), none);
   await writeFile(join(root, 'etc/redis/role.conf'), 'replicaof 10.0.0.2 6379\n');
@@ -75,7 +74,6 @@ test('a host tells which role the config files of its Redis give at a start', as
     file: '/etc/redis/role.conf',
     replicaOf: '10.0.0.2 6379',
     declared: [include, unread('-')],
-    keepalive: '300',
   };
   assert.deepEqual(await host.roleAtStart('/etc/redis/redis.conf'), role);
 });

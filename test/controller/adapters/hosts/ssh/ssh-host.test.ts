@@ -324,7 +324,7 @@ test('the lease is armed by the first look, renewed by the next ones, and never 
   assert.deepEqual(arming.slice(7), [
     '3',
     '6379',
-    '10.0.0.2:6380,0.0.0.0:15,0.0.0.0:3',
+    '10.0.0.2:6380,0.0.0.0:15',
     'bot.service',
     'second.service',
   ]);
@@ -449,82 +449,40 @@ test('a secret is in no command line, no view and no message, whatever the host 
 
 const leaseOptions = { redisPort: 6379, peers: [], stopDeadlineSeconds: 3, seconds: 15 };
 
-for (const [which, isOlder] of [
-  ['a script', false],
-  ['an older script, which refuses the whole look', true],
-] as const)
-  test(`a program that the node was not set up for costs neither the look nor the lease: ${which}`, async (context) => {
-    const state = fresh();
-    const refusal = 'refused NotAllowed second.service is no unit of the group quantshift here';
-    const answer = forcedNode(state, (args) => {
-      if (!args.includes('second.service')) return undefined;
-      if (args[0] !== 'observe' || isOlder) return refusal;
-      const units = ['redis-server.service', 'bot.service', 'second.service'];
-      const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
-      const facts = [
-        `boot ${bootId}`,
-        'uptime 1000.00',
-        'epoch 3',
-        `lease ${state.lease}`,
-        `script ${stubScript.version}`,
-      ];
-      return [...facts, 'not-set-up second.service', ...blocks, 'done'].join('\n');
-    });
-    const server = await startServer(context, { answer });
-    const host = hostAt(context, server.login(), { lease: leaseOptions });
-    for (let round = 0; round < 2; round += 1) {
-      const view = await host.observe(options);
-      assert.ok(view.state === 'answers', inspect(view));
-      assert.equal(view.lease?.state, 'armed');
-      assert.deepEqual(
-        view.units.map(({ name, state: now, notSetUp }) => [name, now, notSetUp]),
-        [
-          ['bot.service', 'running', undefined],
-          ['second.service', isOlder ? 'unknownUnit' : 'running', true],
-        ],
-      );
-    }
-    assert.equal(server.commands.filter((command) => / arm .* bot\.service$/.test(command)).length, 1);
-    assert.deepEqual(await host.stopUnits(['bot.service', 'second.service'], 4), { kind: 'done' });
-    assert.match(server.commands.at(-1) ?? '', / stop \S+ \S+ bot\.service$/);
+test('a program that the node was not set up for costs neither the look nor the lease', async (context) => {
+  const state = fresh();
+  const refusal = 'refused NotAllowed second.service is no unit of the group quantshift here';
+  const answer = forcedNode(state, (args) => {
+    if (!args.includes('second.service')) return undefined;
+    if (args[0] !== 'observe') return refusal;
+    const units = ['redis-server.service', 'bot.service', 'second.service'];
+    const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
+    const facts = [
+      `boot ${bootId}`,
+      'uptime 1000.00',
+      'epoch 3',
+      `lease ${state.lease}`,
+      `script ${stubScript.version}`,
+    ];
+    return [...facts, 'not-set-up second.service', ...blocks, 'done'].join('\n');
   });
-
-test('a script that is too old for timers keeps its lease, and the timer counts as running there', async (context) => {
-  const refusal = 'refused InvalidArgument a unit is not valid';
-  const answer = forcedNode(fresh(), (args) => (args.includes('report.timer') ? refusal : undefined));
   const server = await startServer(context, { answer });
-  const host = hostAt(context, server.login(), {
-    lease: leaseOptions,
-    units: ['bot.service', 'report.timer'],
-  });
-  assert.partialDeepStrictEqual(await host.observe(options), {
-    lease: { state: 'armed' },
-    units: [{ name: 'bot.service' }, { state: 'running', notSetUp: true, needsNewerScript: true }],
-  });
-});
-
-test('a script of the former protocol is looked at, and takes orders that bear no time', async (context) => {
-  const server = await startServer(context, { answer: forcedNode({ ...fresh(), protocol: 1 }) });
-  const host = hostAt(context, server.login());
-  assert.equal((await host.observe()).state, 'answers');
-  assert.deepEqual(await host.startUnits(['bot.service'], 4), { kind: 'done' });
-  assert.equal(server.commands.at(-1), 'understudy-node start quantshift 4 bot.service');
-});
-
-test('an older script, which makes a copy while it is waited for, still makes one', async (context) => {
-  const answer = forcedNode(fresh(), ([verb, ...args]) => {
-    if (verb !== 'copy') return undefined;
-    // The group, the epoch, how many to keep, and the path.
-    return args.length === 4
-      ? 'copy 9 /var/lib/understudy/quantshift/preserved/1.rdb\ndone'
-      : 'refused InvalidArgument copy needs an epoch, a number and a path';
-  });
-  const host = hostAt(context, (await startServer(context, { answer })).login());
-  const command = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1', offset: 1 };
-  assert.deepEqual(await host.copyAside(command), {
-    kind: 'done',
-    value: { path: '/var/lib/understudy/quantshift/preserved/1.rdb', bytes: 9 },
-  });
+  const host = hostAt(context, server.login(), { lease: leaseOptions });
+  for (let round = 0; round < 2; round += 1) {
+    const view = await host.observe(options);
+    assert.ok(view.state === 'answers', inspect(view));
+    assert.equal(view.lease?.state, 'armed');
+    assert.deepEqual(
+      view.units.map(({ name, state: now, notSetUp }) => [name, now, notSetUp]),
+      [
+        ['bot.service', 'running', undefined],
+        ['second.service', 'running', true],
+      ],
+    );
+  }
+  assert.equal(server.commands.filter((command) => / arm .* bot\.service$/.test(command)).length, 1);
+  assert.deepEqual(await host.stopUnits(['bot.service', 'second.service'], 4), { kind: 'done' });
+  assert.match(server.commands.at(-1) ?? '', / stop \S+ \S+ bot\.service$/);
 });
 
 test('how long ago the watch stopped programs is told until the machine restarts', async (context) => {

@@ -56,7 +56,6 @@ test('a unit that is stopping has the time that its own file gives it, and only 
   const within = (change: Readonly<Record<string, string>>) =>
     view({ ActiveState: 'deactivating', ...change })?.stopSeconds;
   assert.equal(within({ TimeoutStopUSec: '2min 30s' }), 150);
-  // An older script on the node does not show it.
   assert.equal(within({}), 90);
   assert.equal(view({ TimeoutStopUSec: '2min 30s' })?.stopSeconds, undefined);
 });
@@ -122,7 +121,7 @@ test('a program whose start waits for another unit is starting, and has not ende
   assert.deepEqual([idle?.state, observation?.redisUnit?.state], ['stopped', 'stopped']);
 });
 
-test('a queued stop is no start, and with an older script that goes for the virtual IP in a handover', () => {
+test('a queued stop is no start', () => {
   const names = ['redis.service', 'bot.service', 'understudy-address-10.92.3.30.service'];
   const blocks = names.flatMap((name, at) => [`unit ${at}`, ...shown(name, { ...down, Job: `81${at}` })]);
   const facts = ['uptime 100', 'epoch 1', `boot ${'0'.repeat(36)}`, 'lease absent'];
@@ -130,6 +129,5 @@ test('a queued stop is no start, and with an older script that goes for the virt
     parseProbe([...facts, ...blocks, ...more], names)?.units.map(({ state }) => state);
   assert.deepEqual(states('queued-stops 81 811'), ['stopped', 'starting']);
   assert.deepEqual(states('leaving waits', 'queued-stops'), ['starting', 'starting']);
-  assert.deepEqual(states('leaving waits'), ['starting', 'stopped']);
   assert.deepEqual(states(), ['starting', 'starting']);
 });
