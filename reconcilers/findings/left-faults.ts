@@ -5,6 +5,7 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { programsOf } from '../facts/programs/rolling-out.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { worded } from '../facts/wording.ts';
 import { lacksMemory, mayLackDisk } from '../primary/left-faults.ts';
@@ -13,7 +14,11 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 /** The command whose success shows that the program works on the node. */
 export function proofFor(group: GroupFacts, node: string, unit: string): Remedy {
   const hasCheck = group.spec.units.some(({ name, check }) => name === unit && check !== undefined);
-  return hasCheck ? understudy(group, 'rehearse') : understudy(group, 'switchover', node);
+  if (hasCheck) return understudy(group, 'rehearse');
+  // A copy that waits at its gate has the code from before the fix. A rollout restarts it, but chooses its own target.
+  const canRollOut =
+    group.nodes.length === 2 && programsOf(group.spec).every(({ standby }) => standby === 'Warm');
+  return canRollOut ? understudy(group, 'rollout', '--stay') : understudy(group, 'switchover', node);
 }
 
 function programFault(group: GroupFacts, node: NodeFacts, unit: string): Advice {

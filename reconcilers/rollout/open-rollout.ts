@@ -2,9 +2,11 @@
 
 import { asksToStay, type RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
+import { say } from '../facts/advice.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { recordedPrimary } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { listedUnits } from '../facts/programs/removed-units.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { worded } from '../facts/wording.ts';
@@ -82,7 +84,11 @@ const nothingIsHeld: Check<GroupFacts> = (group) =>
 
 const noOtherRequest: Check<GroupFacts> = (group) =>
   isPrimaryRequested(group)
-    ? { reason: Reason.SwitchoverInProgress, message: `${group.spec.primary} was requested as the primary.` }
+    ? worded({
+        reason: Reason.SwitchoverInProgress,
+        fact: `${group.spec.primary} was requested as the primary, and that move has not ended.`,
+        step: say`To see what it waits for, run: ${understudy(group, 'status')}`,
+      })
     : undefined;
 
 /**

@@ -13,7 +13,10 @@ export function downtimeOf(view: GroupView): WorstDowntime | undefined {
 /** The worst-case downtime as one sentence; empty if there is no bound. */
 export function downtimeText(view: GroupView): string[] {
   const worst = downtimeOf(view);
-  if (worst === undefined) return [];
+  const { spec } = view.document.group;
+  const isHeld = (unit: { readonly name: string }): boolean =>
+    view.recorded.heldUnits?.some(({ name }) => name === unit.name) === true;
+  if (worst === undefined || spec.units.every(isHeld)) return [];
   const election = view.leader === undefined ? '' : ' An election comes on top if the leader runs there.';
   return [`If ${worst.node} loses power, the programs start elsewhere within ${timeText(worst)}.${election}`];
 }

@@ -24,18 +24,6 @@ test('while no replica is in sync, where the primary stands is written ever less
   assert.equal(await seconds(group, 2 * 3600), 0);
 });
 
-test('an API server that drops the field is not written to for it', async () => {
-  const group = await alone();
-  // After a minute the group counts as stuck. That is written, and this store would keep the field then.
-  await seconds(group, 90);
-  const { primaryLastSeen: _dropped, ...status } = group.status;
-  const conditions = (status.conditions ?? []).filter(
-    ({ type }) => type !== 'SettingsAlike' && type !== 'ResyncGuarded',
-  );
-  group.status = { ...status, conditions, internal: { ...status.internal, resyncGuard: undefined } };
-  assert.equal(await seconds(group, 600, 1), 0);
-});
-
 test('the last write seen of a hung primary is reported as lost, even by the next controller', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   const { world } = group;

@@ -75,6 +75,19 @@ test('code that crashes on both nodes is an outage: the headline says so, and th
   assert.partialDeepStrictEqual(criticalAlerts(stage), [{ subject: 'units', state: 'firing' }]);
 });
 
+test('after a failed trial, status advises the command that loads the fixed code', async () => {
+  const stage = await RolloutStage.start();
+  stage.group.edit({ units: stage.group.spec.units.map(({ check: _none, ...unit }) => unit) });
+  await stage.seconds(2);
+  await failedTrial(stage, ['b']);
+  stage.deploy('b', 'ready');
+  await stage.seconds(90);
+  const finding = stage.group.status.findings?.find(({ reason }) => reason === 'CandidateUnproven');
+  assert.match(finding?.more ?? '', /rollout --stay$/);
+  stage.request({ stays: true });
+  assert.equal((await stage.result()).outcome, 'Completed');
+});
+
 test('without sameFiles, a failed trial does not claim that the previous code is back', async () => {
   const message = await failedTrial(await RolloutStage.start(), ['b']);
   assert.match(message, /\nThe programs start with the code that a has\./);

@@ -233,7 +233,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
   if (missingUnits.length > 0)
     throw new UnderstudyError(
       'BadUsage',
-      `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
+      `${on} has no ${missingUnits.join(', ')}. Install it there, or correct its name in --unit or ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
   const redisUnit = redisUnitOf(group.spec, on);
