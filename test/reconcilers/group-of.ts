@@ -203,5 +203,8 @@ export const openSwitchover = (change: Partial<Transition> = {}): Status => ({
 /** A machine that has been unreachable for so long, and that no replica has acknowledged to since. */
 export const cutOff = (seconds: number): NodeOptions => {
   const { memory, ...rest } = unreachableFor(seconds);
-  return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
+  const aloneSince = now - seconds * 1000;
+  const ended = { until: aloneSince, isOver: true };
+  const last = { ct100: ended, ct101: ended, ct102: ended };
+  return { ...rest, memory: { ...memory, aloneSince, replicaContact: last, reception: last } };
 };

@@ -36,8 +36,8 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined, strin
     undefined,
     'Stopped',
   ],
-  ['its lease ends in a second', { nodes: { ct100: cutOff(21) } }, undefined, undefined],
-  ['its lease is over', { nodes: { ct100: cutOff(22) } }, 'LeaseExpired', 'LeaseExpired'],
+  ['its lease ends in a second', { nodes: { ct100: cutOff(19) } }, undefined, undefined],
+  ['its lease is over', { nodes: { ct100: cutOff(20) } }, 'LeaseExpired', 'LeaseExpired'],
   [
     'it was off once by its lease, came back, and has just fallen silent',
     { nodes: { ct100: cutOff(1) }, status: { fences: [fence('LeaseExpired')] } },
@@ -100,7 +100,7 @@ test('a fence on record keeps its time while it holds, and is gone when the node
     fence('PoweredOff'),
   ]);
   assert.deepEqual(currentFences(groupOf({ status: recorded })), []);
-  assert.deepEqual(currentFences(groupOf({ nodes: { ct100: cutOff(22) } })), [
+  assert.deepEqual(currentFences(groupOf({ nodes: { ct100: cutOff(20) } })), [
     { node: 'ct100', proof: 'LeaseExpired', epoch: 3, time: ago(0) },
   ]);
 });

@@ -6,6 +6,7 @@ import { steadyStatePlan } from '../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions } from '../group-of.ts';
 import {
+  cutOff,
   groupOf,
   machine,
   now,
@@ -98,14 +99,12 @@ test('after a switchover by a process that died, the old primary is released bef
 });
 
 test('programs that wait for a silent node hold nothing else up, and the plan says why and when to look again', () => {
-  const unreachable = unreachableFor(5);
-  const memory = { ...unreachable.memory, aloneSince: now - 5_000 };
-  const nodes = { ct100: idle, ct101: { ...unreachable, memory }, ct102: { redis: replicaOf('ct101') } };
+  const nodes = { ct100: idle, ct101: cutOff(5), ct102: { redis: replicaOf('ct101') } };
   const plan = around({ nodes });
   assert.deepEqual(plan.actions.map(actionLabel), ['repoint ct102']);
   assert.equal(plan.unitsBlocked?.reason, 'WaitingForLease');
   assert.equal(plan.blocked, undefined);
-  assert.equal(plan.retryInMs, 17_000);
+  assert.equal(plan.retryInMs, 15_000);
 });
 
 test('data that cannot be copied aside blocks the plan, since only a person can decide then', () => {

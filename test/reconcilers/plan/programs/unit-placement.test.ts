@@ -63,10 +63,10 @@ const starts: readonly (readonly [string, GroupOptions, string])[] = [
   ['ct100 has just fallen silent', { nodes: { ct100: cutOff(1) } }, 'waits: WaitingForLease'],
   [
     'ct100 has been silent for one second less than its lease needs',
-    { nodes: { ct100: cutOff(21) } },
+    { nodes: { ct100: cutOff(19) } },
     'waits: WaitingForLease',
   ],
-  ['ct100’s lease is over', { nodes: { ct100: cutOff(22) } }, 'LeaseExpired'],
+  ['ct100’s lease is over', { nodes: { ct100: cutOff(20) } }, 'LeaseExpired'],
   [
     'ct100 is silent, and a replica there may keep its lease going',
     { nodes: { ct100: unreachableFor(60) } },
@@ -149,9 +149,9 @@ test('who waits for a lease reads when it ends, and how not to wait for it', () 
   const { blocked } = startOf({ nodes: { ct100: cutOff(1) } });
   assert.match(
     blocked?.message ?? '',
-    /by 2026-11-22T12:00:21\S*Z at the latest.*make sure that ct100 is off, and run: understudy confirm-off ct100$/,
+    /by 2026-11-22T12:00:19\S*Z at the latest.*make sure that ct100 is off, and run: understudy confirm-off ct100$/,
   );
-  assert.equal(blocked?.retryInMs, 21_000);
+  assert.equal(blocked?.retryInMs, 19_000);
 });
 
 test('a program that is not installed on the new primary is reported, and the others start', () => {
