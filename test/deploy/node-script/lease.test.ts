@@ -224,7 +224,7 @@ onShells('observe', (stage) => {
     );
     assert.equal(await stage().get(`${run}/redis-unit`), `${redis}\n`);
     await stage().unit(watchdog, 'active', { MainPID: '78' });
-    assert.equal(await lease(), 'armed 1015 abc1 long=no refuses-all kills-after=3');
+    assert.equal(await lease(), 'armed 1015 abc1 long=no');
   });
 
   it('says that the watchdog has stopped Redis until another one has started, and not after its stop', async () => {
