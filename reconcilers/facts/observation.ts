@@ -285,6 +285,8 @@ export interface UnitView {
   readonly endedAs?: 'stopped' | 'failed';
   /** It may have a container that the host cannot kill, so an expired lease does not prove that it has stopped. */
   readonly isUncontained?: boolean;
+  /** Its main process runs only containers that lack UNDERSTUDY_GATE, so the program cannot wait at its gate. */
+  readonly lacksGateVariable?: boolean;
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
   readonly onlyJobRuns?: boolean;
   /** While the host is stopping it: how long that may take (s, TimeoutStopSec=). Then the host kills it. */
@@ -416,6 +418,10 @@ export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' 
 /** The unit's state, ignoring leftover processes. Use it to count exits and to start the unit, never as a proof. */
 export const withoutLeftovers = (unit: UnitView): UnitView =>
   unit.endedAs === undefined ? unit : { ...unit, state: unit.endedAs };
+
+/** Whether the unit has ended while its program may still run in a container that a start would not kill. */
+export const isStopInDoubt = ({ endedAs, isUncontained }: UnitView): boolean =>
+  endedAs !== undefined && isUncontained === true;
 
 /** Whether the unit runs and has certainly done nothing yet: its gate has been shut since its start. */
 export const isBehindGate = ({ state, gate }: UnitView): boolean =>

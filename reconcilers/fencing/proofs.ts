@@ -8,6 +8,7 @@ import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { unitsEndedInMs } from './lease.ts';
+import { withoutStopsInDoubt } from './uncontained-units.ts';
 
 /** The proof that no unit runs on an unreachable node. With `LeaseExpired`, its Redis may still accept writes. */
 export function proofOfFence(node: NodeFacts, now: number): FencingProof | undefined {
@@ -22,7 +23,10 @@ export function proofOfStop(node: NodeFacts, { spec, now }: GroupFacts): Fencing
   return node.activeUnits.length === 0 ? 'Stopped' : undefined;
 }
 
-/** Returns a proof of stop for every node but `node`, and lists the nodes that lack one. */
+/**
+ * Returns a proof of stop for every node but `node`, and lists the nodes that lack one.
+ * It does not cover `unitsOutOfReach`.
+ */
 export function proofsElsewhere(
   group: GroupFacts,
   node: NodeFacts,
@@ -31,7 +35,7 @@ export function proofsElsewhere(
 ): { proofs: ProvedStopped[]; unproved: NodeFacts[] } {
   const proofs: ProvedStopped[] = [];
   const unproved: NodeFacts[] = [];
-  for (const other of othersThan(group.nodes, node)) {
+  for (const other of othersThan(group.nodes, node).map(withoutStopsInDoubt)) {
     // safeguard: stop-proof
     const proof = stopping.includes(other.name) ? 'Stopped' : proofOfStop(other, group);
     if (proof !== undefined) proofs.push({ node: other.name, proof });

@@ -12,7 +12,7 @@ import { installNode } from '../facts/operator-command.ts';
 import { listedUnits } from '../facts/programs/removed-units.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { uncontainedOn, uncontainedState } from './uncontained-units.ts';
+import { stopsInDoubtOn, uncontainedOn, uncontainedState } from './uncontained-units.ts';
 
 interface UnmanagedUnit {
   readonly name: string;
@@ -55,7 +55,10 @@ function unmanagedOn({ host, off, recorded }: NodeFacts, spec: FailoverGroupSpec
  */
 export function unitsOutOfReach(group: GroupFacts, node: NodeFacts): readonly string[] {
   const { spec, nodes } = group;
-  const uncontained = othersThan(nodes, node).flatMap((other) => uncontainedOn(other, group));
+  const uncontained = othersThan(nodes, node).flatMap((other) => [
+    ...uncontainedOn(other, group),
+    ...stopsInDoubtOn(other),
+  ]);
   const running = othersThan(nodes, node).flatMap((other) =>
     unmanagedOn(other, spec).filter((unit) => unit.mayRun),
   );

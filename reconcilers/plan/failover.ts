@@ -16,7 +16,7 @@ import {
   addressAndPrograms,
   startUnitsOn,
   stopDuplicates,
-  stopElsewhere,
+  stopsBeforeStart,
   type UnitStart,
   withoutActive,
 } from './programs/unit-placement.ts';
@@ -101,7 +101,7 @@ function addressUnitsToStop(address: GroupFacts, from: NodeFacts, to: NodeFacts)
 
 function moveUnits(group: GroupFacts, { name }: NodeFacts): UnitStart {
   const to = nodeOf(group, name);
-  const stops = stopElsewhere(group, to);
+  const stops = stopsBeforeStart(group, to);
   const { actions, ...blocked } = startUnitsOn(group, to, stops);
   return { actions: [...stops, ...actions], ...blocked };
 }

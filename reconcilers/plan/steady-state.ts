@@ -3,6 +3,7 @@ import { blockedBy } from '../checklist.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
+import { withoutStopsInDoubt } from '../fencing/uncontained-units.ts';
 import { resumedWrites } from '../primary/blocked-writes.ts';
 import { hungPrograms } from '../primary/hung-programs.ts';
 import { Reason } from '../reasons.ts';
@@ -15,7 +16,7 @@ import type { Plan } from './plan.ts';
 import { overduePowerOffs, proofsByFence } from './power-off.ts';
 import { outdatedRestarts } from './programs/outdated-programs.ts';
 import { rehearsals } from './programs/rehearsals.ts';
-import { startUnitsOn, stopElsewhere } from './programs/unit-placement.ts';
+import { repeatedStops, startUnitsOn, stopsBeforeStart } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { gateWatches, warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { redisStarts, standbyAssignments } from './redis-starts.ts';
@@ -38,7 +39,7 @@ const proofWaits: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotPr
  * repairs. `lift` is the action that turns off its `min-replicas-to-write`, if one precedes this plan.
  */
 export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
-  const stops = stopElsewhere(group, primary);
+  const stops = stopsBeforeStart(group, primary);
   const start = startUnitsOn(group, primary, stops);
   const replicas = makeReplicas(group, primary);
   const stalled = reconnectStalled(group, primary);
@@ -70,7 +71,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
     ...stops,
     ...gateWatches(group),
     ...start.actions,
-    ...endUnits(primary, unitsToStop(group, primary), group.now),
+    ...endUnits(withoutStopsInDoubt(primary), unitsToStop(group, primary), group.now),
     ...standbyAssignments(group.nodes, primary.name),
     ...replacedPrimaryStops(group, primary),
     ...guardActions(group, primary),
@@ -122,6 +123,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
       ...temporary.actions,
       ...resync.actions,
       ...firstAofActions(group, primary, mainActions),
+      ...repeatedStops(group),
       // These kills are `fence` actions. They come last, because a failed fence skips everything after it.
       ...killsAfterFailedStop(group, primary),
     ],

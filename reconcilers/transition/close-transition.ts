@@ -9,6 +9,7 @@ import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { isResting } from '../facts/programs/unit-run.ts';
 import { instantOf, restamp, stamp } from '../facts/time/wall-clock.ts';
 import { isPowerOff } from '../fencing/fence-commands.ts';
+import { stopsInDoubtOn } from '../fencing/uncontained-units.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
@@ -57,7 +58,7 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   const awaitsTrial = isPlanned(open) && !isRevert && !hasNoWayBack(group, open) && isOnTrial(primary, group);
   const awaitsPrograms = isRevert && areUnitsStarting(primary);
   if (awaitsTrial || awaitsPrograms) return false;
-  return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
+  return !remaining.some((action) => belongsToChange(group, action) || awaitsFence(group, action));
 }
 
 /** Whether a power fence has yet to answer. The programs usually start then, which belongs in the change's record. */
@@ -74,9 +75,14 @@ const areUnitsStarting = (node: NodeFacts): boolean =>
 /**
  * True if the change must wait for the action. Other replicas, snapshots and settings may wait for unreachable nodes.
  */
-function belongsToChange(action: Effect): boolean {
+function belongsToChange(group: GroupFacts, action: Effect): boolean {
   if (action.kind === 'repoint') return action.wasPrimary;
-  return action.kind === 'startUnits' || action.kind === 'stopUnits' || action.kind === 'persistRole';
+  if (action.kind === 'stopUnits') {
+    // A stop that is in doubt may be repeated for hours.
+    const inDoubt = stopsInDoubtOn(nodeOf(group, action.node));
+    return action.units.some((unit) => !inDoubt.includes(unit));
+  }
+  return action.kind === 'startUnits' || action.kind === 'persistRole';
 }
 
 /** Moves `status.transition` to the head of `status.history`, with its timings and lost writes. */

@@ -3,17 +3,24 @@
 # The input has these lines, in this order:
 #   #container FIELD@;@...               a running container (list_containers in engine.sh)
 #   #own LINE, #taken LINE              a recorded container of this unit, or of another
+#   #elsewhere ID                       a container whose process is not on this machine
+#   #redis PID, #above-redis PID        a Redis server on this machine, or one of its ancestors
+#   #had NAME                           a container that the unit has had since it was last down
+#   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
-# BEGAN is an uptime in hundredths of a second, and the variable `boot` is the time of the boot.
+# BEGAN is an uptime in hundredths of a second, and the variable `boot` is the time of the boot. `state` is that of
+# track_containers, and `main_began` is the BEGAN of the unit's main process.
 #
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
-# exec sessions follow. With task=first_call it prints the first command that runs something in a container instead.
+# exec sessions follow. A recorded container has the POLICY "redis" if it has turned out to run Redis, and "replaced" if
+# a later run has started its successor. "#program ID" marks what the main process itself runs.
+# With task=first_call it prints the first command that runs something in a container instead.
 
 BEGIN {
   # Seconds. Both clocks are cut to whole seconds.
   slack = 2
-  # A command that leaves no name is matched only with what has begun this soon after the unit.
+  # A script's command is matched only with what has begun this soon after the unit, or after a download.
   start_window = 300
   compose_values = "^(-f|--file|-p|--project-name|--project-directory|--env-file|--profile|--progress|--ansi|--parallel)$"
   engine_values = "^(-H|--host|-c|--context|--config|-l|--log-level|--url|--connection|--root|--runroot|-n|--namespace)$"
@@ -21,11 +28,17 @@ BEGIN {
 }
 
 $1 == "#container" { read_container(substr($0, 12)); next }
-$1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else owned[$2] = 1; next }
+$1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else recorded[$2] = 1; next }
 $1 == "#taken" { if (NF < 6) taken[$2] = 1; next }
+$1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
+$1 == "#redis" { is_redis_process[$2] = 1; next }
+$1 == "#above-redis" { is_above_redis[$2] = 1; next }
+$1 == "#had" { had[$2] = 1; next }
+$1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
   source = "client"; began = boot + $2 / 100; project = $3 == "-" ? "" : $3; folder = $4
+  client_began = $2
   $1 = $2 = $3 = $4 = ""
   read_line($0)
   next
@@ -42,14 +55,36 @@ NF > 0 {
 END {
   gsub(/[=:]-?/, " & ", text)
   began = unit_began; project = ""; folder = unit_folder
+  window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; read_line(lines[l]) }
   for (c = 1; c <= count; c++) {
-    # Whoever starts Redis, it never stops with a program.
-    if (is_redis[c]) continue
     if (is_followed[c] && is_started[c]) owned[id[c]] = 1
-    if (id[c] in owned) print id[c], pid[c], name[c], policy[c]
-    else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
+    if (runs_redis(c)) {
+      if (id[c] in recorded) print id[c], pid[c], name[c], "redis"
+    } else if (id[c] in owned || id[c] in recorded) {
+      print id[c], pid[c], name[c], (is_replaced(c) ? "replaced" : policy[c])
+      if (is_program[c]) print "#program", id[c]
+    } else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
   }
+}
+
+function own(c) {
+  owned[id[c]] = 1
+  if (is_main_call()) is_program[c] = 1
+}
+function is_main_call() { return source == "main" || (source == "client" && client_began == main_began) }
+# Whoever starts Redis, it never stops with a program. But the container that ExecStart= itself runs is the program, even
+# if that has a private Redis among its processes.
+function runs_redis(c) {
+  if (has_redis_command[c]) return 1
+  return !(id[c] in is_elsewhere) && (pid[c] in is_redis_process || (pid[c] in is_above_redis && !is_run_by_unit[c]))
+}
+# True for a container of an earlier run, if this run has started another like it. A name would have prevented that.
+function is_replaced(c,    other) {
+  if (id[c] in owned || unit_began == 0 || is_since(started[c], unit_began)) return 0
+  for (other = 1; other <= count; other++)
+    if (is_unnamed[other] && is_since(created[other], unit_began) && image[other] == image[c] && arguments[other] == arguments[c]) return 1
+  return 0
 }
 
 function read_container(line,    field, c) {
@@ -63,7 +98,7 @@ function read_container(line,    field, c) {
   created[c] = seconds_of(field[5]); started[c] = seconds_of(field[6])
   image[c] = short_image(field[7]); arguments[c] = field[8] == "null" ? "" : plain(field[8])
   settings[c] = " " plain(field[9] " " field[10]); execs[c] = field[11] == "null" ? "" : plain(field[11])
-  is_redis[c] = (field[12] " " arguments[c]) ~ /^([^ ]+ )?([^ ]*\/)?(redis|valkey)-server( |$)/
+  has_redis_command[c] = (field[12] " " arguments[c]) ~ /^([^ ]+ )?([^ ]*\/)?(redis|valkey)-server( |$)/
   projects[c] = field[13]; folders[c] = field[14]; files[c] = field[15]; service[c] = field[16]; is_one_off[c] = field[17] == "True"
   gsub(/ /, "?", folders[c])
 }
@@ -98,6 +133,8 @@ function read_line(line,    total, at, program) {
     program = tolower(word[at])
     sub(/.*\//, "", program); gsub(/[${}]/, "", program)
     if (program !~ /^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$/) continue
+    # A script may be written into the unit, as with `sh -c`.
+    if (source == "main" && at > 1) source = "script"
     for (last = first = at + 1; last <= total && (source == "client" || word[last] != ";"); last++);
     at = --last
     read_call(program)
@@ -117,7 +154,7 @@ function read_call(program,    at, is_compose, verb, c) {
     sub(/-.*/, "", program)
     print program, words(first, at)
   } else if (program == "conmon") {
-    for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) owned[id[c]] = 1
+    for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) own(c)
   } else if (is_compose) match_compose(verb, at)
   else if (verb ~ /^(run|create)$/) match_new(at + 1)
   else for (c = 1; c <= count; c++) if (names(at + 1, c, verb == "exec")) match_existing(verb, at, c)
@@ -145,20 +182,28 @@ function names(at, c, only_first,    other) {
 }
 function is_name(argument, c) { return argument == name[c] || (length(argument) >= 12 && index(id[c], argument) == 1) }
 function is_since(time, since) { return since > 0 && time >= since - slack }
-# True if the unit's commands can have started the container. Only its main process may do so long after its start.
-function is_of_this_run(c) { return is_since(started[c], began) && (phase == "#Main" || started[c] < began + start_window) }
+# True if a command of the unit that was not seen to run can have started the container. Anybody may restart a database
+# that a script names, so a late start counts only for a container that the unit follows or has had. On a shared engine,
+# the same command also names another node's container.
+function is_of_this_run(c) {
+  if (id[c] in is_elsewhere && (state == "down" || !is_since(started[c], began))) return 0
+  return source == "main" || (is_since(started[c], began) && (started[c] < window_end || is_followed[c] || name[c] in had))
+}
+function is_new(c) { return is_since(created[c], began) && !(id[c] in taken) && (source == "client" || (created[c] < window_end && is_of_this_run(c))) }
 
-function match_existing(verb, at, c) {
+function match_existing(verb, at, c,    is_attached) {
+  is_attached = verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/)
+  if (source == "main" && is_attached) is_run_by_unit[c] = 1
   if (source == "client") {
-    if (verb == "exec") is_entered[c] = 1
-    else if (verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/)) owned[id[c]] = 1
+    if (verb == "exec") enter(c)
+    else if (is_attached) own(c)
     else if (verb ~ /^(logs|wait)$/) {
       is_followed[c] = 1
-      if (is_since(started[c], unit_began) && started[c] <= began + slack) owned[id[c]] = 1
+      if (is_since(started[c], unit_began) && started[c] <= began + slack) own(c)
     }
   } else if (verb == "start") {
     is_started[c] = 1
-    if (source == "main" || is_of_this_run(c)) owned[id[c]] = 1
+    if (is_of_this_run(c)) own(c)
   }
 }
 
@@ -171,14 +216,17 @@ function match_new(at,    wanted, c, best) {
     if (wanted != "" && wanted !~ /[$]/) {
       if (wanted != name[c]) continue
       is_started[c] = 1
-      if (source != "script" || is_of_this_run(c)) owned[id[c]] = 1
-    } else if (is_since(created[c], began) && !(id[c] in taken) && is_made_by(at, c, wanted)) {
-      if (source == "client" ? c in has_client : created[c] > began + start_window) continue
+      if (source == "client" || is_of_this_run(c)) own(c)
+      if (source == "main") is_run_by_unit[c] = 1
+    } else if (is_new(c) && is_made_by(at, c, wanted)) {
+      if (source == "client" && c in has_client) continue
       if (!best || created[c] < created[best]) best = c
     }
   }
   if (!best) return
-  owned[id[best]] = 1
+  own(best)
+  if (wanted == "") is_unnamed[best] = 1
+  if (source == "main") is_run_by_unit[best] = 1
   if (source == "client") has_client[best] = 1
 }
 function is_made_by(at, c, wanted,    rest) {
@@ -205,19 +253,20 @@ function is_assigned(value) {
 }
 
 function match_compose(verb, at,    c, is_attached, has_services, is_chosen, i) {
-  if (verb !~ /^(up|run|start|exec)$/) return
+  if (verb !~ /^(up|run|start|exec|logs|wait)$/) return
   is_attached = verb != "start" && words(at, last) !~ / (-d|--detach|--wait)( |$)/
   for (c = 1; c <= count; c++) {
     if (service[c] == "" || is_one_off[c] != (verb == "run") || !is_in_project(c, at)) continue
     has_services = is_chosen = 0
     for (i = at + 1; i <= last; i++) {
-      if (word[i] ~ up_values || word[i] ~ /^(-t|--timeout|--wait-timeout|--pull)$/) i++
+      if (word[i] ~ up_values || word[i] ~ /^(--timeout|--wait-timeout|--pull|-n|--tail|--since)$/ || (word[i] == "-t" && verb == "up")) i++
       else if (word[i] !~ /^[-$]/) { has_services = 1; is_chosen = is_chosen || word[i] == service[c] }
     }
     if (has_services && !is_chosen) continue
-    if (verb == "exec") is_entered[c] = is_entered[c] || source == "client"
-    else if (verb == "run" ? is_since(created[c], began) && created[c] < began + start_window && !(id[c] in taken) : \
-      source == "main" || (source == "client" ? is_attached : is_of_this_run(c))) owned[id[c]] = 1
+    if (verb ~ /^(logs|wait)$/) is_followed[c] = is_followed[c] || source == "client"
+    else if (verb == "exec") { if (source == "client") enter(c) }
+    else if (verb == "run") { if (is_new(c) && created[c] < began + start_window) own(c) }
+    else if (source == "client" ? is_attached : is_of_this_run(c)) own(c)
   }
 }
 # Compose labels a container with its project, the project's folder and its files. VERB_AT ends the options.
@@ -246,9 +295,17 @@ function resolved(path) {
   return path
 }
 
-# The exec sessions that may be the unit's: all while its client runs, and then those that are left of them.
-function own_sessions(c,    session, i, kept) {
+function enter(c) {
+  entering[c] = entering[c] ",@" client_began
+  if (!index(earlier_execs[id[c]] ",", ",@" client_began ",")) has_new_client[c] = 1
+}
+# The exec sessions that may be the unit's, and then ",@BEGAN" for each client that has its session among them. An engine
+# does not say whose a session is. So a new client takes all, and what is opened later is somebody else's.
+function own_sessions(c,    session, i, earlier, kept, others) {
+  earlier = earlier_execs[id[c]]
   for (i = split(execs[c], session, " "); i > 0; i--)
-    if (is_entered[c] || index(earlier_execs[id[c]], session[i])) kept = kept (kept == "" ? "" : ",") session[i]
-  return kept
+    if (index(earlier, session[i])) kept = kept "," session[i]
+    else others = others "," session[i]
+  if (others != "" && (has_new_client[c] || (kept == "" && c in entering))) return substr(kept others entering[c], 2)
+  return kept == "" ? "" : substr(kept, 2) (match(earlier, /,@/) ? substr(earlier, RSTART) : "")
 }

@@ -9,6 +9,9 @@
 #   declared    the unit's own commands and scripts
 #   asked       the commands whose containers are known
 #   containers  a line "ID PID NAME [DOUBT [EXEC_IDS]]" for each of its running containers
+#   history     the lines "#had" and "#download" for container-owner.awk
+#   programs    the IDs of the containers that its main process runs
+#   gateless    exists if those cannot find the unit's gate
 #   doubt       "KIND [NAME]", if a kill of the recorded processes may not end the program
 #   open        exists until the engine has confirmed that the stopped unit has no container
 
@@ -51,15 +54,15 @@ note_clients() { # PID...
 
 # A client that starts a detached container exits too soon to be seen. So the unit's commands and scripts supply names
 # to ask the engine about. BEGAN is the uptime of the unit's start in hundredths of a second, or 0. TEXT is from
-# start_text, and ENVIRONMENT has a variable to a line.
-note_declared() { # BEGAN FOLDER TEXT ENVIRONMENT
+# start_text, and ENVIRONMENT has a variable to a line. IDS are as in `client`, if the unit has a user of its own.
+note_declared() { # BEGAN FOLDER TEXT ENVIRONMENT [IDS]
   local text call
   text="#unit $1 $(printf '%s' "$2" | tr ' ' '?')/
 $3"
   call=$(first_call "$text")
   [ -n "$call" ] || { rm -f "$record/declared"; return 0; }
   open_record && printf '%s\n' "$text" >"$record/declared" || return 1
-  [ -e "$record/client" ] || printf '%s\n' "$4" | save_client "${call%% *}" '' ${call#* }
+  [ -e "$record/client" ] || printf '%s\n' "$4" | save_client "${call%% *}" "${5-}" ${call#* }
 }
 # Prints "ENGINE ARGUMENT..." of the first command in the text that runs something in a container.
 first_call() { # TEXT
@@ -75,19 +78,28 @@ with_record() { # COMMAND...; if it fails, $why may have the reason
 
 # Updates the record from the engine's answer, and returns 1 without one. STATE is that of the unit: "working" if it
 # should run its containers, "down" if it has no process, and otherwise "busy".
-track_containers() { # STATE
-  local commands listed found up
+track_containers() { # STATE [MAINPID]
+  local commands listed found up main_began
+  [ "$1" = working ] || rm -f "$record/gateless"
   # A stop may add to `clients` meanwhile.
   [ ! -e "$record/clients" ] || { mv -f "$record/clients" "$record/taken" && cat "$record/taken" >>"$record/pending"; }
   commands=$(sort -u "$record/pending" 2>/dev/null)
   listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
   read -r up _ <"$root/proc/uptime"
+  main_began=$(sed 's/.*) //' "$root/proc/${2:-0}/stat" 2>/dev/null | cut -d' ' -f20)
   found=$(
-    { printf '%s\n' "$listed" | sed -n 's/^./#container &/p' && list_recorded && cat "$record/declared"; printf '%s\n' "$commands"; } 2>/dev/null |
-      awk -v boot="$(($(date +%s) - ${up%.*}))" "$(container_owner)"
+    {
+      printf '%s\n' "$listed" | sed -n 's/^./#container &/p'
+      describe_processes "$listed"
+      list_recorded
+      cat "$record/history" "$record/declared"
+      printf '%s\n' "$commands"
+    } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$1" -v main_began="$main_began" "$(container_owner)"
   ) || return 1
-  found=$(printf '%s\n' "$found" | while read -r line; do [ -z "$line" ] || adopt_container $line; done)
-  found=$(keep_containers "$1" "$found")
+  printf '%s\n' "$found" | sed -n 's/^#program //p' >"$record/programs"
+  found=$(printf '%s\n' "$found" | grep '^[^#]' | while read -r line; do adopt_container $line; done)
+  found=$(keep_containers "$1" "$found" | sed '/^#/d')
+  note_history "$found" "$commands" "${up%.*}"
   printf '%s' "${found:+$found
 }" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
   # A client without a container may still be downloading its image.
@@ -95,8 +107,24 @@ track_containers() { # STATE
     { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
   fi
   rm -f "$record/pending" "$record/taken"
-  [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open"
+  [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open" "$record/history"
   note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"
+}
+# The number of names is limited, since each container without a name gets a new one.
+note_history() { # FOUND COMMANDS UPTIME
+  { cat "$record/history"; printf '%s\n' "$1" "$2"; } 2>/dev/null | awk -v now="$3" '
+    $1 == "#had" { line[$2] = $0; names++ }
+    $1 == "#download" { line[$1] = $0 }
+    $1 == "#client" && / (pull|build|run|up)( |$)/ { line["#download"] = "#download " $2 " " now }
+    /^[0-9a-f]/ && $4 != "shared" && names < 100 { line[$3] = "#had " $3 }
+    END { for (key in line) print line[key] }' >"$record/history.new" && mv -f "$record/history.new" "$record/history"
+}
+# For a unit behind its shut gate, after track_containers. Only the containers of the main process are evidence: beside
+# any other process, they may be the helpers of a program that is still loading.
+note_missing_gate() {
+  local ids
+  ids=$(cat "$record/programs")
+  if [ -n "$ids" ] && lack_gate_variable $ids; then true >"$record/gateless"; else rm -f "$record/gateless"; fi
 }
 note_doubt() { if [ -n "$1" ]; then echo "$1" >"$record/doubt"; else rm -f "$record/doubt"; fi; } # TEXT
 
@@ -131,12 +159,20 @@ note_no_answer() { # STATUS COMMANDS
 # Prints the container's line for the record. An engine applies a restart policy after a kill and after a reboot, when
 # the program may run elsewhere. So the policy moves from the engine to $policies.
 adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
-  local doubt=''
+  local doubt='' id policy
   if [ $# = 5 ]; then
     echo "$1 0 $3 shared $5"
     return
-  fi
-  if [ "$4" != no ]; then
+  elif [ "$4" = redis ]; then
+    # It was recorded while its entry point ran. The line tells keep_containers to drop it.
+    { read -r id policy <"$policies/$3"; } 2>/dev/null && [ "$id" = "$1" ] &&
+      ask_engine 3 update --restart="$policy" "$1" >/dev/null && rm -f "$policies/$3"
+    echo "#$1 $2 $3"
+    return
+  elif [ "$4" = replaced ]; then
+    rm -f "$policies/$3"
+    ask_engine 4 stop -t 1 "$1" >/dev/null && echo "#$1 $2 $3" && return
+  elif [ "$4" != no ]; then
     { mkdir -p "$policies" && echo "$1 $4" >"$policies/$3" && ask_engine 3 update --restart=no "$1" >/dev/null; } || doubt=' restarts'
   fi
   is_container_process "$2" "$1" || doubt=' remote'

@@ -3,7 +3,7 @@
 # once for each of its starts, in the background.
 #
 # Reads: $root, $run, $lib, and $mains (probe/states.sh).
-# Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]".
+# Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]" and "gateless-container INDEX".
 
 has_engine() {
   local folder name
@@ -36,6 +36,7 @@ look_at_containers() { # REDISUNIT UNIT...
       enter_record "$service"
       ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
+      [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
     done
   done
 }
@@ -63,7 +64,7 @@ track_beside_probes() { # SERVICE UNIT
 }
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
-  local pids state=down id active began folder text variables real record policies engine_path
+  local pids state=down id active main_pid began folder text variables ids real record policies engine_path
   enter_record "$1"
   ! unit_processes "$real" || note_clients $pids
   read_commands "$1" || return 1
@@ -71,16 +72,27 @@ track_service() { # SERVICE UNIT
   # A timer's job may restart containers that are not its own, so only its clients count. systemd forgets the start of
   # a stopped unit, while the record still needs it.
   if [ "$1" = "$2" ] && { [ $began != 0 ] || [ ! -e "$record/declared" ]; }; then
-    note_declared $began "$folder" "$text" "$variables"
+    note_declared $began "$folder" "$text" "$variables" "$ids"
   fi
   [ -e "$record/open" ] || return 0
   is_ended "$active" || state=busy
   [ "$active" != active ] || state=working
-  with_record track_if_permitted $state "$2"
+  with_record track_if_permitted $state "$2" "$main_pid"
 }
 # A stop withdraws the permit before it waits for the record, so no container is restarted after it.
-track_if_permitted() { # STATE UNIT
-  if [ "$1" = working ] && [ ! -e "$run/permits/$2" ]; then track_containers busy; else track_containers "$1"; fi
+track_if_permitted() { # STATE UNIT MAINPID
+  [ "$1" != working ] || [ -e "$run/permits/$2" ] || set -- busy "$2" "$3"
+  track_containers "$1" "$3" || return 1
+  [ "$1" != working ] || ! is_behind_gate "$2" || note_missing_gate
+}
+
+# True, with $why, if the unit is down while its program may still run in a container.
+is_down_in_doubt() { # UNIT
+  local real loads actives results groups
+  real_name "$1"
+  [ -e "$run/containers/$real/doubt" ] || return 1
+  look_at "$real"
+  is_ended "${actives# }" && why='its earlier copy may still be running in a container'
 }
 
 # For the watchdog: a unit may have restarted since the last probe.

@@ -50,18 +50,28 @@ start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
     echo '#Post' && with_scripts "${4-}" "$1"
 }
 
-# Sets $id, the unit's own name; $active; and the arguments of note_declared: $began, $folder, $text and $variables.
+unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment
+unit_properties=$unit_properties,User,Group,SupplementaryGroups,PermissionsStartOnly
+
+# Sets $id, the unit's own name; $active; $main_pid; and the arguments of note_declared: $began, $folder, $text,
+# $variables and $ids.
 read_commands() { # UNIT
   local shown line line_end='
-' main='' pre='' post=''
-  id=$1 active='' began=0 folder='' variables=''
+' main='' pre='' post='' user='' primary='' supplementary='' privileged='' is_start_only=no call
+  id=$1 active='' main_pid=0 began=0 folder='' variables='' ids=''
   shown=$(timeout 5 systemctl show \
-    --property=Id,ActiveState,InactiveExitTimestampMonotonic,WorkingDirectory,Environment,ExecStartPre,ExecStart,ExecStartPost \
+    "--property=$unit_properties,ExecStartPre,ExecStart,ExecStartPost,ExecStartPreEx,ExecStartEx,ExecStartPostEx" \
     -- "$1") || return 1
   while IFS= read -r line; do
     case $line in
       Id=?*) id=${line#*=} ;;
       ActiveState=*) active=${line#*=} ;;
+      MainPID=*) main_pid=${line#*=} ;;
+      User=*) user=${line#*=} ;;
+      Group=*) primary=${line#*=} ;;
+      SupplementaryGroups=*) supplementary=${line#*=} ;;
+      PermissionsStartOnly=yes) is_start_only=yes ;;
+      ExecStart*Ex=*flags=*privileged* | ExecStart*Ex=*flags=*no-setuid*) privileged="$privileged${line#*=}$line_end" ;;
       InactiveExitTimestampMonotonic=[1-9]*) began=$((${line#*=} / 10000)) ;;
       WorkingDirectory=*) folder=${line#*=} folder=${folder#!} ;;
       Environment=?*) variables=$(printf '%s\n' ${line#*=}) ;;
@@ -73,6 +83,14 @@ read_commands() { # UNIT
 $shown
 END
   text=$(start_text "$folder" "$main" "$pre" "$post")
+  [ -n "$user" ] || return 0
+  call=$(first_call "$text")
+  [ -n "$call" ] || return 0
+  # A command with the prefix + or ! runs as root.
+  [ $is_start_only = no ] || privileged=$pre$post$privileged
+  [ "$call" != "$(first_call "$(start_text "$folder" "$privileged")")" ] || return 0
+  ids=$(ids_named "$user" "$primary" $supplementary)
+  variables=HOME=$(getent passwd "$user" | cut -d: -f6)$line_end$variables
 }
 
 # Prints why a stop might not end the unit's containers, if there is a reason. The command notes the unit in a record
@@ -89,10 +107,10 @@ container_fault() { # COMMAND...
   rm -rf "$record"
 }
 note_service() { # UNIT
-  local pids id active began folder text variables
+  local pids id active main_pid began folder text variables ids
   read_commands "$1" || return 1
   ! unit_processes "$id" || note_clients $pids
-  note_declared "$began" "$folder" "$text" "$variables"
+  note_declared "$began" "$folder" "$text" "$variables" "$ids"
 }
 
 # Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers.

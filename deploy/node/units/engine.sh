@@ -5,7 +5,9 @@
 # Reads: $root; $record, the unit's folder, in which the file `client` has the lines "ENGINE OPTION...",
 #   "UID GID GROUPS" and "NAME=VALUE"; and $engine_path, the PATH in which the client is found.
 
-engine_variables='^(HOME|XDG_[A-Z_]+|DOCKER_[A-Z_]+|CONTAINER(S|D)?_[A-Z_]+)='
+# Only these select an engine. Others with the same prefixes may hold secrets.
+engine_variables='HOME|XDG_(RUNTIME_DIR|CONFIG_HOME|DATA_HOME)|DOCKER_(HOST|CONTEXT|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION)'
+engine_variables="^($engine_variables|CONTAINER_(HOST|CONNECTION|SSHKEY)|CONTAINERS_(STORAGE_)?CONF(_OVERRIDE)?|CONTAINERD_(ADDRESS|NAMESPACE))="
 
 # On a node. Podman needs the helpers in sbin.
 find_engine_path() {
@@ -45,19 +47,36 @@ ids_of() { # PID: prints "UID GID GROUPS"
   awk '/^[UG]id:/ { printf "%s ", $3 } /^Groups:/ { for (i = 2; i <= NF; i++) printf "%s%s", (i > 2 ? "," : ""), $i }' \
     "$root/proc/$1/status"
 }
+# Prints the same for a unit's User=, Group= and SupplementaryGroups=. An unknown user or group counts as nobody.
+ids_named() { # USER GROUP SUPPLEMENTARY...
+  local user="$1" primary="$2" uid=0 gid=0 others='' name
+  shift 2
+  if [ -n "$user" ]; then
+    uid=$(id -u -- "$user") || case $user in *[!0-9]*) uid=65534 ;; *) uid=$user ;; esac
+    gid=$(id -g -- "$user") || gid=65534
+    others=$(id -G -- "$user" | tr ' ' ,)
+  fi
+  [ -z "$primary" ] || gid=$(group_id "$primary")
+  for name; do others=${others:+$others,}$(group_id "$name"); done
+  echo "$uid $gid $others"
+} 2>/dev/null
+group_id() { # GROUP
+  case $1 in *[!0-9]*) getent group "$1" | cut -d: -f3 | grep . || echo 65534 ;; *) echo "$1" ;; esac
+}
 
 # The unit chooses the socket and the configuration, so the client gets no more rights than the unit has.
 ask_engine() { # SECONDS ARGUMENT...
-  local seconds="$1" call uid gid others variable
+  local seconds="$1" call uid gid others
   shift
   {
     read -r call && read -r uid gid others || return 1
-    set -- $call "$@"
-    while IFS= read -r variable; do set -- "$variable" "$@"; done
+    # The variables are the rest of the file. As arguments they would show in the process list.
+    # shellcheck disable=SC2016
+    set -- env -i PATH="$engine_path" /bin/sh -c \
+      'while IFS= read -r variable; do export "$variable"; done; exec "$@" </dev/null' sh $call "$@"
+    [ -z "$uid" ] || [ "$uid" = "$(id -u)" ] || set -- setpriv --reuid="$uid" --regid="$gid" --groups="${others:-$gid}" "$@"
+    (cd / && exec timeout -s KILL "$seconds" "$@") 8>&- 9>&-
   } <"$record/client"
-  set -- env -i PATH="$engine_path" "$@"
-  [ -z "$uid" ] || [ "$uid" = "$(id -u)" ] || set -- setpriv --reuid="$uid" --regid="$gid" --groups="${others:-$gid}" "$@"
-  (cd / && exec timeout -s KILL "$seconds" "$@") </dev/null 8>&- 9>&-
 } 2>/dev/null
 
 # Prints a line for each running container, with the fields that container-owner.awk reads. Returns 137 if the engine
@@ -79,6 +98,39 @@ list_containers() {
     case $? in 0) printf '%s\n' "$listed" && return 0 ;; 137) return 137 ;; esac
   done
   return 1
+}
+
+# Prints what this machine's processes show about the LISTED containers, for container-owner.awk.
+describe_processes() { # LISTED
+  local id pid file kind stat
+  printf '%s\n' "$1" | awk -F '@;@' 'NF > 3 { print $1, $3 }' | while read -r id pid; do
+    is_container_process "$pid" "$id" || echo "#elsewhere $id"
+  done
+  set +f
+  set -- "$root"/proc/[0-9]*/comm
+  set -f
+  grep -Elsx '(redis|valkey)-server' "$@" | while IFS= read -r file; do
+    file=${file%/comm} kind=redis
+    pid=${file##*/}
+    while [ "$pid" -gt 1 ] && read -r stat <"$root/proc/$pid/stat"; do
+      echo "#$kind $pid"
+      set -- ${stat##*) }
+      pid=$2 kind=above-redis
+    done
+  done
+} 2>/dev/null
+
+# True if the engine confirms that none of the containers has UNDERSTUDY_GATE. Compose creates a project's containers
+# before it starts the first, so the program may be one that does not run yet.
+lack_gate_variable() { # ID...
+  local label=com.docker.compose.project project more shown
+  shown=$(ask_engine 3 container inspect --format "{{index .Config.Labels \"$label\"}}" "$@") || return 1
+  for project in $(printf '%s\n' "$shown" | grep -Ex '[a-z0-9_-]+' | sort -u); do
+    more=$(ask_engine 3 ps --all --quiet --filter "label=$label=$project") || return 1
+    set -- "$@" $more
+  done
+  shown=$(ask_engine 3 container inspect --format '{{json .Config.Env}}' "$@") || return 1
+  case $shown in *\"UNDERSTUDY_GATE=/*) return 1 ;; esac
 }
 
 is_remote_engine() { grep -Eq '(tcp|ssh)://' "$record/client"; }

@@ -37,10 +37,10 @@ start_units() { clear_ended "$@"; start_as_found "$@"; } # UNIT...
 start_as_found() { # UNIT...
   local missing n unit word loads actives results groups said code jobs why unfit=''
   are_known "$@" || { look_at "$@" && need_loaded "$@"; }
-  # A timer that must not start does not hold up the other programs.
+  # A unit that must not start does not hold up the other programs.
   for unit; do
     shift
-    if ! is_timer "$unit" || prepare_timer "$unit"; then set -- "$@" "$unit"; else unfit="$unit: $why"; fi
+    if ! is_down_in_doubt "$unit" && { ! is_timer "$unit" || prepare_timer "$unit"; }; then set -- "$@" "$unit"; else unfit="$unit: $why"; fi
   done
   [ $# -gt 0 ] || refuse UnitNotStarted "$unfit"
   for unit; do permit "$unit" || unknown "cannot write to $run"; done

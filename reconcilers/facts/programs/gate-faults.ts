@@ -40,14 +40,15 @@ export function newGateFaultsAfter(
   return faults.length === 0 ? undefined : Object.fromEntries(faults);
 }
 
-/** Whether the program has had time to load but does not wait at its gate. */
+/** Whether the program cannot find its gate, or has had time to load but does not wait there. */
 export function ignoresItsGate(
   group: Pick<GroupFacts, 'now' | 'absences'>,
   spec: Pick<UnitSpec, 'heartbeat'>,
-  { state, gate }: UnitView,
+  { state, gate, lacksGateVariable }: UnitView,
   run: UnitRun | undefined,
 ): boolean {
   if (gate !== 'closed' || state !== 'running' || run === undefined) return false;
+  if (lacksGateVariable === true && run.gate === undefined) return true;
   // A process that was seen at its gate gets `gateGraceMs` from when it left. Any other gets `startupSeconds`.
   if (run.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   return observedMs(group, processSince(run)) > startupSecondsOf(spec) * 1000;

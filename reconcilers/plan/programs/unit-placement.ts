@@ -11,6 +11,7 @@ import { howToUndrain, isVacated } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import {
   isBehindGate,
+  isStopInDoubt,
   isUnitDown,
   type UnitView,
   unitsOn,
@@ -25,7 +26,12 @@ import { hostProblem } from '../../facts/why-unusable.ts';
 import { asSentence, paragraph, worded } from '../../facts/wording.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
-import { whyUncontained } from '../../fencing/uncontained-units.ts';
+import {
+  stopsInDoubtOn,
+  whyStopInDoubt,
+  whyUncontained,
+  withoutStopsInDoubt,
+} from '../../fencing/uncontained-units.ts';
 import { removedUnitFinding, waitingSuccessors } from '../../fencing/unit-removal.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
 import { whyNotRunUnits } from '../../primary/candidate.ts';
@@ -39,6 +45,17 @@ export function stopElsewhere({ nodes, now, wall }: GroupFacts, keep: NodeFacts)
     return needsNoStop ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
   });
 }
+
+/** The stops that a start on `keep` waits for. One that is in doubt would fail, and keep the other programs down. */
+export const stopsBeforeStart = (group: GroupFacts, keep: NodeFacts): EffectOf<'stopUnits'>[] =>
+  stopElsewhere({ ...group, nodes: group.nodes.map(withoutStopsInDoubt) }, keep);
+
+/** Repeats the stops that are in doubt, on any node: a container on another machine ends only through its engine. */
+export const repeatedStops = ({ nodes }: GroupFacts): EffectOf<'stopUnits'>[] =>
+  nodes.flatMap((node) => {
+    const units = stopsInDoubtOn(node);
+    return units.length === 0 ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
+  });
 
 /**
  * Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is undecided.
@@ -62,7 +79,7 @@ function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
     .filter((name) => !outOfReach.includes(name))
     .filter((name) => {
       const unitView = unitsOn(node.host).find((unit) => unit.name === name);
-      if (unitView === undefined || unitView.runsOnce === true) return false;
+      if (unitView === undefined || unitView.runsOnce === true || isStopInDoubt(unitView)) return false;
       if (unitView.onlyJobRuns === true) return true;
       return isUnitDown(withoutLeftovers(unitView)) || isBehindGate(unitView);
     });
@@ -214,7 +231,8 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const isExpected = (other: string, unit: string): boolean =>
     group.status.transition?.to === other &&
     (isAddressUnit(unit) || node.activeUnits?.includes(unit) === false);
-  const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
+  const others = othersThan(group.nodes, node).map(withoutStopsInDoubt);
+  const misplaced = others.filter(({ name: other, activeUnits = [] }) =>
     activeUnits.some((unit) => !isExpected(other, unit)),
   );
   if (misplaced.length > 0) return misplacedFinding(group, node, misplaced);
@@ -224,7 +242,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       message: `${hostProblem(name, host)}, so it is not known whether its units run.`,
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
-  const unstopped = whyUncontained(group, node) ?? removedUnitFinding(group);
+  const unstopped = whyUncontained(group, node) ?? whyStopInDoubt(group) ?? removedUnitFinding(group);
   if (unstopped !== undefined) return unstopped;
   const oneshot = units.find(({ runsOnce }) => runsOnce === true);
   if (oneshot !== undefined) return oneshotFinding(name, oneshot.name);

@@ -5,6 +5,7 @@ import { backoffLeftMs } from '../../backoff.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import {
   isBehindGate,
+  isStopInDoubt,
   isUnitDown,
   redisUnitOn,
   type UnitView,
@@ -96,6 +97,7 @@ const canWarmUp = (unit: UnitView): boolean =>
   unit.gate !== undefined &&
   unit.gate !== 'ignored' &&
   unit.runsOnce !== true &&
+  !isStopInDoubt(unit) &&
   isUnitDown(withoutLeftovers(unit));
 
 /** Whether a copy that is behind its gate lacks the proof that it will wait there. */

@@ -17,18 +17,19 @@ interface Container {
   /** The folder of its Compose project. The service has the container's name. */
   readonly folder?: string;
   readonly isTaken?: boolean;
+  readonly execs?: readonly string[];
 }
 
 const idOf = (name: string): string => Buffer.from(name).toString('hex').padEnd(64, '0');
 
-function listed({ name, since = 1, command = ['work'], env = [], folder = '' }: Container): string {
+function listed({ name, since = 1, command = ['work'], env = [], folder = '', execs }: Container): string {
   // Podman prints local time.
   const time = JSON.stringify(
     new Date((boot + began + since + 7_200) * 1000).toISOString().replace('Z', '+02:00'),
   );
   const compose =
     folder === '' ? ['', '', '', '', ''] : ['bots', folder, `${folder}/compose.yaml`, name, 'False'];
-  const lists = [command, env, null, null].map((list) => JSON.stringify(list));
+  const lists = [command, env, null, execs ?? null].map((list) => JSON.stringify(list));
   const fields = [idOf(name), `/${name}`, 77, 'no', time, time, 'localhost/bot:latest', ...lists, command[0]];
   return `#container ${[...fields, ...compose].join('@;@')}@;@`;
 }
@@ -41,6 +42,8 @@ const script = (...lines: string[]): string => ['#Main', '#script start.sh', ...
 const a = { name: 'a' };
 const b = { name: 'b', since: 2 };
 const older = { name: 'a', since: -500 };
+const late = { name: 'a', since: 90_000 };
+const elsewhere = `#elsewhere ${idOf('a')}`;
 const inProject = [
   { ...a, folder: '/opt/bot' },
   { ...b, folder: '/opt/bot' },
@@ -85,6 +88,29 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
   'another Compose file': [client('docker compose -f more.yaml up'), inProject, ''],
   'another Compose project': [client('docker compose -p more up'), inProject, ''],
   'Compose in a script': [script('docker compose -f /opt/other/compose.yaml up -d'), inProject, 'c'],
+  "a late restart of a script's helper": [script('docker start a', 'exec bot'), [late], ''],
+  'a late restart in a Compose project': [
+    script('docker compose up -d'),
+    [{ ...late, folder: '/opt/bot' }],
+    '',
+  ],
+  'a late restart that the unit follows': [
+    `${script('docker compose up -d')}\n${client('docker compose logs -f')}`,
+    [{ ...late, folder: '/opt/bot' }],
+    'a',
+  ],
+  'a late successor of its own container': [`#had a\n${script('docker start a')}`, [late], 'a'],
+  'a long download': [
+    `#download ${began * 100} ${began + 880}\n${script('docker run -d --name a bot')}`,
+    [{ ...a, since: 900 }],
+    'a',
+  ],
+  'a helper in a script within the unit': [main('/bin/sh -c docker start a; exec bot'), [older], ''],
+  'Redis behind an entry point': [`#redis 77\n${client('docker compose up')}`, inProject, ''],
+  'Redis below a shell': [`#above-redis 77\n${script('docker start a')}`, [a], ''],
+  'a private Redis of the program': [`#above-redis 77\n${main('docker run --name a bot')}`, [a], 'a'],
+  "another node's container": [`${elsewhere}\n${main('docker run --name a bot')}`, [older], ''],
+  'its own container on another machine': [`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'a'],
   'Redis in the same project': [
     client('docker compose up'),
     [{ name: 'redis', folder: '/opt/bot', command: ['redis-server', '/data/redis.conf'] }],
@@ -92,25 +118,52 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
   ],
 };
 
-for (const awk of [['awk'], ['busybox', 'awk']])
+for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
+  /** Returns the fields of each line for a container. */
+  function owned(commands: string, containers: readonly Container[], state = 'working'): string[][] {
+    const taken = containers.flatMap(({ name, isTaken }) =>
+      isTaken ? `#taken ${idOf(name)} 77 ${name}` : [],
+    );
+    const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
+      '\n',
+    );
+    const file = join(repository, 'deploy/node/units/container-owner.awk');
+    const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, '-f', file];
+    const output = execFileSync(program, [...args, ...options], { input, encoding: 'utf8' });
+    return (output.match(/^[^#\n].*/gm) ?? []).map((line) => line.split(' '));
+  }
+
   for (const [what, [commands, containers, expected]] of Object.entries(cases))
-    test(`with ${what}, ${awk.join(' ')} takes ${expected || 'no container'} for the unit's`, () => {
-      const taken = containers.flatMap(({ name, isTaken }) =>
-        isTaken ? `#taken ${idOf(name)} 77 ${name}` : [],
+    test(`with ${what}, ${program} takes ${expected || 'no container'} for the unit's`, () => {
+      assert.equal(
+        owned(commands, containers)
+          .map(([, , name]) => name)
+          .join(' '),
+        expected,
       );
-      const input = [
-        ...containers.map(listed),
-        ...taken,
-        `#unit ${began * 100} /opt/bot/`,
-        commands,
-        '',
-      ].join('\n');
-      const [program = '', ...args] = awk;
-      const file = join(repository, 'deploy/node/units/container-owner.awk');
-      const output = execFileSync(program, [...args, '-v', `boot=${boot}`, '-f', file], {
-        input,
-        encoding: 'utf8',
-      });
-      const names = output.split('\n').flatMap((line) => line.split(' ')[2] ?? []);
-      assert.equal(names.join(' '), expected);
     });
+
+  test(`${program} gives a stopped unit no container that has since begun on another machine`, () => {
+    assert.deepEqual(owned(`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'down'), []);
+  });
+
+  test(`${program} finds the container that a restart of the unit has replaced`, () => {
+    const commands = `#own ${idOf('a')} 77 a\n${client('docker run bot')}`;
+    const policies = (...containers: Container[]) =>
+      owned(commands, containers).map(([, , , policy]) => policy);
+    assert.deepEqual(policies(older, b), ['replaced', 'no']);
+    assert.deepEqual(policies(older), ['no']);
+    assert.deepEqual(policies({ ...older, command: ['serve'] }, b), ['no', 'no']);
+  });
+
+  test(`${program} does not take an exec session that somebody opens later for the unit's`, () => {
+    const entered = client('docker exec a work');
+    const first = owned(entered, [{ ...older, execs: ['e1'] }])[0]?.[4];
+    const record = `#own ${idOf('a')} 0 a shared ${first}`;
+    const both = [{ ...older, execs: ['e1', 'e2'] }];
+    assert.equal(owned(`${record}\n${entered}`, both)[0]?.[4], first);
+    assert.deepEqual(owned(record, [{ ...older, execs: ['e2'] }]), []);
+    const next = `#client ${began * 200} - /opt/bot/ docker exec a work`;
+    assert.match(owned(`${record}\n${next}`, both)[0]?.[4] ?? '', /^e1,e2,/);
+  });
+}

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
+import { promisify } from 'node:util';
 import { parseProbe } from '../../../controller/adapters/hosts/ssh/node-probe.ts';
 import { until } from '../../support/redis/until.ts';
 import { group, verdict } from './node-stage.ts';
@@ -16,17 +18,18 @@ const listed = `${id}@;@/bot@;@77@;@always@;@${time}@;@${time}@;@bot@;@null@;@nu
 const engine = `#!/bin/sh
 PATH=/usr/bin:/bin root=\${0%/usr/bin/docker}
 echo "$1" >>"$root/engine-calls"
+{ env; tr '\\0' ' ' </proc/$PPID/cmdline; } >"$root/engine-saw"
 [ ! -e "$root/engine-is-down" ] || exit 1
 while [ -e "$root/engine-hangs" ]; do sleep 0.05; done
 case $1 in
   ps) [ ! -e "$root/container" ] || echo ${id} ;;
   container) cat "$root/container" ;;
-  update) sed -i s/always/no/ "$root/container" ;;
+  update) sed -i -E "s/@(always|no)@/@\${2#*=}@/" "$root/container" ;;
   stop) rm -rf "$root/container" "$root/proc/77" ;;
 esac`;
 
 onShells("a unit's containers", (stage) => {
-  async function define(command: string): Promise<void> {
+  async function define(command: string, properties: Record<string, string> = {}): Promise<void> {
     await stage().put('root/usr/bin/docker', engine);
     await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
     await stage().put('root/container', `${listed}\n`);
@@ -35,7 +38,11 @@ onShells("a unit's containers", (stage) => {
     await stage().put('root/proc/77/cgroup', `0::/system.slice/docker-${id}.scope\n`);
     await stage().unit('redis.service', 'active');
     const ExecStart = `{ path=x ; argv[]=${command} ; ignore_errors=no }`;
-    await stage().unit(bot, 'active', { ExecStart, InactiveExitTimestampMonotonic: '900000000' });
+    await stage().unit(bot, 'active', {
+      ExecStart,
+      InactiveExitTimestampMonotonic: '900000000',
+      ...properties,
+    });
   }
   const probe = async () => {
     const { stdout } = await stage().run(['observe', group, 'redis.service', bot]);
@@ -74,7 +81,69 @@ onShells("a unit's containers", (stage) => {
     assert.match(await stop(), /^unknown bot.service has stopped, but its container engine does not answer/);
     const view = await probe();
     assert.deepEqual([view?.state, view?.isUncontained], ['stopping', true]);
+    assert.match(verdict(await stage().run(['start', group, '1', bot])), /earlier copy may still be running/);
   });
+
+  it('a container that turns out to run Redis gets its restart policy back, and outlasts a stop', async () => {
+    await define('/usr/bin/docker start bot');
+    await untilRecorded('containers');
+    await stage().put('root/proc/77/comm', 'redis-server\n');
+    assert.equal(await stop(), 'done');
+    assert.match((await stage().get('root/container')) ?? '', /@;@always@;@/);
+  });
+
+  it("the engine's client gets only the variables that select an engine, and none as an argument", async () => {
+    await define('/usr/bin/docker start -a bot', {
+      Environment: 'DOCKER_CONFIG=/chosen DOCKER_PASSWORD=secret',
+    });
+    await faults();
+    assert.deepEqual((await stage().get('root/engine-saw'))?.match(/.*DOCKER_.*/g), [
+      'DOCKER_CONFIG=/chosen',
+    ]);
+  });
+
+  it("the engine is asked as the unit's user before any client has been seen", async () => {
+    await define('/usr/bin/docker start bot', {
+      User: '4001',
+      Group: '4002',
+      SupplementaryGroups: '4003 4004',
+    });
+    await untilRecorded('client');
+    assert.equal((await record('client'))?.split('\n')[1], '4001 4002 4003,4004');
+  });
+
+  it('the engine is asked as root about a command that runs as root', async () => {
+    const command = '/usr/bin/docker start bot';
+    await define(command, { User: '4001', ExecStartEx: `{ path=x ; argv[]=${command} ; flags=privileged }` });
+    await untilRecorded('client');
+    assert.equal((await record('client'))?.split('\n')[1], '');
+  });
+
+  for (const [what, command, variables, lacks] of [
+    ['a warm container without UNDERSTUDY_GATE cannot', 'docker start -a bot', '[]', true],
+    [
+      'a warm container with UNDERSTUDY_GATE can',
+      'docker start -a bot',
+      '["UNDERSTUDY_GATE=/gate"]',
+      undefined,
+    ],
+    ['a warm program with a helper container can', 'sh -c docker start bot; exec bot', '[]', undefined],
+  ] as const)
+    it(`${what} find its gate`, async () => {
+      await stage().put(`root/etc/understudy/${group}.conf`, `unit ${bot}\nwarm ${bot}\n`);
+      const Environment = `UNDERSTUDY_GATE=/run/understudy-gates/${group}/${bot}`;
+      await stage().unit(bot, 'inactive', { Environment });
+      await stage().run(['warm', group, '1', bot]);
+      await define(command, { Environment });
+      await stage().put('root/container', `${listed.replace('null@;@null', `null@;@${variables}`)}\n`);
+      await stage().put(`root/run/understudy/${group}/containers/${bot}/containers`, `${id} 77 bot\n`);
+      await untilRecorded('asked');
+      await promisify(execFile)('flock', [
+        join(stage().root, `run/understudy/${group}/containers/${bot}/lock`),
+        'true',
+      ]);
+      assert.equal((await probe())?.lacksGateVariable, lacks);
+    });
 
   it('an engine that is down holds no program on a machine without containers', async () => {
     await define('/usr/bin/docker start -a bot');

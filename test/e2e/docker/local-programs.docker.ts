@@ -24,7 +24,7 @@ before(() => {
   );
 });
 
-async function hostRunning(t: TestContext, script: string) {
+async function hostRunning(t: TestContext, script: string, ...settings: string[]) {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
   const variables = ['PATH', 'DOCKER_HOST', 'DOCKER_CONFIG'].map(
     (name) => `${name}=${process.env[name] ?? ''}`,
@@ -33,6 +33,7 @@ async function hostRunning(t: TestContext, script: string) {
     `ExecStart=/bin/sh ${directory}/start.sh`,
     `WorkingDirectory=${directory}`,
     'TimeoutStopSec=1',
+    ...settings,
   ];
   writeFileSync(
     join(directory, bot),
@@ -92,4 +93,36 @@ test("a command in another's container leaves that running, and is no proof of a
   process.kill(Number(pid()));
   await until('it has stopped', async () => (await host.stopUnits([bot], 1)).kind === 'done', slowly);
   assert.deepEqual(running().sort(), ['bystander', 'shared']);
+});
+
+test('a restart of the unit ends the unnamed container that its killed client has left', async (t) => {
+  const { host } = await hostRunning(
+    t,
+    scripts['docker run without a name'],
+    'Restart=always',
+    'RestartSec=3',
+  );
+  const earlier = running().find((name) => name !== 'bystander') ?? '';
+  await host.kill([bot], 1);
+  await until(
+    'the earlier container is replaced',
+    async () => {
+      await host.observe();
+      return running().length === 2 && !running().includes(earlier);
+    },
+    slowly,
+  );
+  assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
+});
+
+test('a Redis below a shell outlasts the program whose script has started it', async (t) => {
+  t.after(() => sh('docker rm -f cache'));
+  const cache =
+    "docker run -d --name cache --restart always --network none redis:stand-in sh -c 'redis-server; :'";
+  const { host } = await hostRunning(t, `${cache}\nexec docker run --rm ${program}`);
+  assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
+  assert.equal(
+    sh("docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' cache"),
+    'true always',
+  );
 });

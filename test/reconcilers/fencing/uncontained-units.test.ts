@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess } from '../../support/node/server.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { isolate } from '../../support/world/events.ts';
 import { units } from '../../support/world/sim-group.ts';
@@ -19,4 +20,38 @@ test('a program whose container the watchdog cannot kill waits after a failover,
   isolate(group.world, 'a', false);
   await runLoop(group, 10);
   assert.deepEqual(working(), units);
+});
+
+async function groupWithDoubt() {
+  const [inDoubt = '', other] = units;
+  const group = await settledGroup(['a', 'b'], 5);
+  const unit = group.world.host('a').units.get(inDoubt);
+  assert.ok(unit);
+  unit.leavesDoubt = true;
+  const working = (node: string) =>
+    units.filter((name) => isPastGate(group.world.host(node).units.get(name)));
+  return { group, unit, other, working };
+}
+
+test('a program whose end is in doubt is not started again on its node until the doubt is gone', async () => {
+  const { group, unit, other, working } = await groupWithDoubt();
+  Object.assign(unit, { state: 'stopped' });
+  await runLoop(group, 20);
+  assert.deepEqual([working('a'), working('b')], [[other], []]);
+  assert.match(group.condition('UnitsPlaced')?.message ?? '', /may still be running in a container/);
+  unit.leavesDoubt = false;
+  await runLoop(group, 10);
+  assert.deepEqual(working('a'), units);
+});
+
+test('a stop that is in doubt on a reachable host holds only its own program after a failover', async () => {
+  const { group, unit, other, working } = await groupWithDoubt();
+  endProcess(group.world.server('a'), 'crashed', group.world.now);
+  await runLoop(group, 30);
+  assert.deepEqual([group.status.currentPrimary, working('b')], ['b', [other]]);
+  assert.equal(group.status.transition, undefined);
+  assert.match(group.condition('UnitsPlaced')?.message ?? '', /its container may still run/);
+  unit.leavesDoubt = false;
+  await runLoop(group, 10);
+  assert.deepEqual(working('b'), units);
 });

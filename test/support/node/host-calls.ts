@@ -10,7 +10,7 @@ import { redisPort } from './redis-commands.ts';
 import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 import { assignStandby } from './start-hook.ts';
-import { beginStop, crash, isPastGate, isUnknown, type SimUnit, watchGate } from './unit.ts';
+import { beginStop, crash, isInDoubt, isPastGate, isUnknown, type SimUnit, watchGate } from './unit.ts';
 import { hasWatchdog, makeRoom, notePromise, renew, restartWatchdog } from './watchdog.ts';
 
 export interface HostCall {
@@ -176,6 +176,7 @@ export abstract class HostCalls extends HostDouble {
     const left = names.filter((name) => isPastGate(units.get(name)));
     const stubborn = left.filter((name) => units.get(name)?.stubborn);
     if (stubborn.length > 0) return refused('UnitDoesNotStop', stubborn.join(', '));
+    if (this.#units(names).some(isInDoubt)) return { ...lost, message: 'its container may still run' };
     return left.length === 0 ? done : { ...lost, message: `${left.join(', ')} is still stopping` };
   }
 

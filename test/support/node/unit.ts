@@ -33,6 +33,8 @@ export interface SimUnit {
   notSetUp?: boolean;
   /** The watchdog cannot kill its container. */
   isUncontained?: boolean;
+  /** Once it is down, its host cannot tell whether its program has ended. */
+  leavesDoubt?: boolean;
   /** Of a warm program: closed, it waits there and does nothing. */
   gate?: 'closed' | 'open';
   /** Its gate is watched, and its next run will be seen to read it. */
@@ -67,6 +69,8 @@ export function freshUnit(name: string, isWarm = false): SimUnit {
 }
 
 export const isDown = ({ state }: SimUnit): boolean => state === 'stopped' || state === 'failed';
+
+export const isInDoubt = (unit: SimUnit): boolean => unit.leavesDoubt === true && isDown(unit);
 
 /** It does its work, or may. */
 export const isPastGate = (unit: SimUnit | undefined): boolean =>
@@ -172,6 +176,7 @@ export function unitView(name: string, unit: SimUnit, now: number): UnitView {
     ...(kind === 'once' ? { runsOnce: true } : {}),
     ...(state === 'stopping' ? { stopSeconds: unit.stopMs / 1000 } : {}),
     ...(unit.isUncontained === true && !isDown(unit) ? { isUncontained: true } : {}),
+    ...(isInDoubt(unit) ? { state: 'stopping', endedAs: 'stopped', isUncontained: true } : {}),
     ...(unit.notSetUp === true ? { notSetUp: true } : {}),
   };
 }

@@ -12,7 +12,7 @@ import { done, lost, stillPowered } from '../node/outcomes.ts';
 import { outcomeOf, RedisCalls } from '../node/redis-calls.ts';
 import { RedisCommands, redisPort, shownPosition, turnedAway } from '../node/redis-commands.ts';
 import { hears, isThere, type Server } from '../node/server.ts';
-import { isPastGate } from '../node/unit.ts';
+import { isInDoubt, isPastGate } from '../node/unit.ts';
 import type { World } from './world.ts';
 
 /** Thrown out of a pass: the controller's process is gone, whatever it was doing. */
@@ -175,7 +175,8 @@ class DirectHost extends HostCalls {
   }
 
   override async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    if (units.some((unit) => isPastGate(this.machine.units.get(unit)))) return super.stopUnits(units, epoch);
+    const named = units.flatMap((name) => this.machine.units.get(name) ?? []);
+    if (named.some((unit) => isPastGate(unit) || isInDoubt(unit))) return super.stopUnits(units, epoch);
     // Proving again that nothing runs is a question, not an effect.
     return this.isReachable() ? this.carryOut({ verb: 'stop', units, epoch, apply: () => done }) : lost;
   }

@@ -55,7 +55,10 @@ export class ContainerRecords {
       );
     }
     if (!isOpen) return view;
-    return withContainerDoubt(view, readOrAbsent(join(folderOf(place), 'doubt')), pids.length > 0);
+    return {
+      ...withContainerDoubt(view, readOrAbsent(join(folderOf(place), 'doubt')), pids.length > 0),
+      ...(existsSync(join(folderOf(place), 'gateless')) ? { lacksGateVariable: true } : {}),
+    };
   }
 
   /** Stops a program's processes, and then its containers. Throws UnitDoesNotStop if one of them may still run. */
@@ -70,9 +73,11 @@ export class ContainerRecords {
     if (why !== '') throw new HostFault('UnitDoesNotStop', `${place.name} has stopped, but ${why}.`);
   }
 
-  /** Before a start, stops the containers that an earlier run has left. The start does not depend on it. */
+  /** Before a start, stops the containers that an earlier run has left. Throws if one of them may still run. */
   async clear(place: UnitPaths): Promise<void> {
-    if (hasOpenRecord(place) && recordOf(place)?.phase !== 'running') await endContainers(place);
+    if (!hasOpenRecord(place) || recordOf(place)?.phase === 'running') return;
+    const why = await endContainers(place);
+    if (why !== '') throw new HostFault('UnitDoesNotStart', `${place.name} was not started: ${why}.`);
   }
 }
 
@@ -108,16 +113,18 @@ async function clientsOf(place: UnitPaths): Promise<string[]> {
   return clientsAmong([...processes.values()]);
 }
 
-async function track(place: UnitPaths, { state }: UnitView): Promise<void> {
+async function track(place: UnitPaths, { state, gate, mainPid = 0 }: UnitView): Promise<void> {
   const unit = attempt(() => prepareUnit(place));
   const hasEngine = enginePath(unit).some((folder) => engines.some((name) => existsSync(join(folder, name))));
   if (!hasEngine || (unit === undefined && !hasOpenRecord(place))) return;
   const isDown = state === 'stopped' || state === 'failed' || state === 'unknownUnit';
   const working = state === 'running' ? 'working' : 'busy';
+  const update = `with_record track_containers ${isDown ? 'down' : working} ${mainPid}`;
+  const checkGate = state === 'running' && gate === 'closed' ? 'with_record note_missing_gate' : ':';
   const steps = [
     shellCommand(['note_clients', ...(isDown ? [] : await clientsOf(place))]),
     unit === undefined ? '' : noteDeclared(unit),
-    `[ ! -e "$record/open" ] || with_record track_containers ${isDown ? 'down' : working} || :`,
+    `[ ! -e "$record/open" ] || { ${update} && ${checkGate}; } || :`,
   ];
   await runScript(place, steps.join('\n'));
 }

@@ -61,6 +61,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     const doubt = lines.find((line) => line.startsWith(`container ${index} `));
     return {
       ...withContainerDoubt(view, doubt),
+      ...(lines.includes(`gateless-container ${index}`) ? { lacksGateVariable: true } : {}),
       ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),
