@@ -9,11 +9,12 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { Memory } from '../../facts/memory.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
+import { failedLoads } from '../../facts/programs/gate-proofs.ts';
 import { lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { loadingPrograms } from '../../facts/programs/loading.ts';
 import { standingOf } from '../../facts/programs/unit-failures.ts';
-import { isResting } from '../../facts/programs/unit-run.ts';
+import { isResting, recoveryMs } from '../../facts/programs/unit-run.ts';
 import { diskTrialMs } from '../../facts/replication/could-reconnect.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import { instantOf, pastInstantOf, stamp } from '../../facts/time/wall-clock.ts';
@@ -228,7 +229,13 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   }
   // A program that runs again opens no outage, but ends one only once it has stayed up.
   const downStandings = open === undefined ? ['failing'] : ['failing', 'unproven'];
+  // So does a warm one that has exited before its gate here, unless it has read the gate since.
+  const mayFailAgain = (unit: string): boolean =>
+    open !== undefined &&
+    failedLoads(status, name).includes(unit) &&
+    now - (memory.unitRuns?.[unit]?.upSince ?? now) < recoveryMs;
   const isDown = (unit: UnitView): boolean =>
+    mayFailAgain(unit.name) ||
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||
     isBehindGate(unit) ||
     downStandings.includes(standingOf(primary, unit.name, now)) ||

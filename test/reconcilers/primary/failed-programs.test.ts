@@ -239,8 +239,9 @@ test('a warm program that was failing on the standby moves back after a failover
 
 test('the outage of a failover does not end with the start of a program that keeps failing there', async () => {
   const story = await failOverToBroken();
-  // This run lasts long enough to be seen.
+  // This run lasts long enough to be seen, and has not reached its gate yet.
   story.faults = [];
+  Object.assign(story.group.world.host('b').units.get(broken) ?? {}, { gateAfterMs: Infinity });
   await story.seconds(4);
   assert.equal(story.group.status.currentPrimary, 'b');
   assert.equal(story.group.status.outage?.endTime, undefined);
