@@ -157,7 +157,7 @@ test('a question whose answer gives up the data of two nodes names both', async 
   const group = await undecided(['a', 'b', 'c']);
   group.annotations = { [acceptDataOfAnnotation]: `a@${group.status.epoch}` };
   await runLoop(group, 10);
-  assert.match(group.condition('Ready')?.message ?? '', /^b has data .* that data and that of c instead/);
+  assert.match(group.condition('Ready')?.message ?? '', /^b has data .* the data of b and that of c instead/);
   answer(group);
   await runLoop(group, 30);
   assert.deepEqual(rolesOf(group), ['primary', 'replica', 'replica']);
