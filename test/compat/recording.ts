@@ -123,6 +123,6 @@ export async function installFiles(
   for (const name of names ?? (await filesIn(recording)))
     if (name !== originFile)
       await copy(join(recording, name), group.path(name), (text) =>
-        name.startsWith('backups/') ? text : withTimesMoved(relocate(text), age),
+        name.startsWith('backups/') ? relocate(text) : withTimesMoved(relocate(text), age),
       );
 }
