@@ -42,12 +42,15 @@ type TargetWithSpec = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes'
  * Returns `understudy setup` if it manages this group: no option but --group is needed, and the SSH key is in
  * its place.
  */
-export function setupOf({ commandOptions = [], spec }: TargetWithSpec): Remedy | undefined {
+export function setupOf(
+  { commandOptions = [], spec }: TargetWithSpec,
+  ...flags: string[]
+): Remedy | undefined {
   const isManagedBySetup =
     commandOptions.filter(isOption).every((option) => option === '--group') &&
     spec?.ssh?.privateKeyFrom.file?.startsWith('/etc/understudy/') === true &&
     spec.nodes.every(({ ssh }) => ssh !== undefined);
-  return isManagedBySetup ? understudy({ commandOptions }, 'setup') : undefined;
+  return isManagedBySetup ? understudy({ commandOptions }, 'setup', ...flags) : undefined;
 }
 
 /** Returns the command that sets a node up again, for new units, a new data folder or a newer node script. */

@@ -3,7 +3,7 @@
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { setupOf, understudy } from '../facts/operator-command.ts';
+import { setupOf } from '../facts/operator-command.ts';
 import { excerpt } from '../facts/outside-text.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { worded } from '../facts/wording.ts';
@@ -39,7 +39,7 @@ function unlistedWriters(group: GroupFacts): Finding[] {
   return shown.map(({ unit, nodes }) => {
     const subject = excerpt(unit, maxUnitLength);
     const earlier = status.findings?.find((one) => one.reason === reason && one.subject === subject);
-    const canSetUp = setupOf(group) !== undefined && status.source === undefined;
+    const setup = status.source === undefined ? setupOf(group, '--unit', subject) : undefined;
     return worded({
       reason,
       subject,
@@ -49,8 +49,8 @@ function unlistedWriters(group: GroupFacts): Finding[] {
           ? earlier.fact
           : `${subject} runs on ${nodes.join(' and ')} and writes to Redis, but is not in spec.units.`,
       why: 'It does not move with the primary, and nothing keeps it from running twice.',
-      step: canSetUp
-        ? say`If it must run exactly once, run: ${understudy(group, 'setup', '--unit', subject)}`
+      step: setup
+        ? say`If it must run exactly once, run: ${setup}`
         : 'If it must run exactly once, add it to spec.units.',
       more: `To leave it as it is, add {reason: ${reason}, subject: ${subject}} to spec.acknowledge.`,
     });

@@ -192,7 +192,7 @@ export const catalogue = {
   "PasswordChangeInProgress": {"severity":"info","step":"Wait until it ends."},
   "TaskInProgress": {"severity":"info","step":"Wait until it ends."},
   "SwitchoverStarted": {},
-  "SwitchoverInProgress": {"severity":"info","waitsFor":"start","step":"Wait."},
+  "SwitchoverInProgress": {"severity":"info","advice":"judgement","waitsFor":"start","step":"Wait."},
   "SettingPending": {"severity":"info","step":"Wait."},
   "SwitchoverCompleted": {},
   "FailoverStarted": {},

@@ -86,6 +86,7 @@ reasons:
     severity: info
     meaning: A switchover is running, or its programs are in their `switchover.trialSeconds`. `Ready` uses it for any change of primary.
     remedy: Wait.
+    advice: judgement
     repaired: notAFault
   SettingPending:
     severity: info

@@ -143,8 +143,11 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
  */
 export function howToFinishRollout(group: GroupFacts, node: string): Advice {
   const { spec, status } = group;
-  const flags = status.currentPrimary === spec.primary ? [] : ['--stay'];
-  return say`Once ${node} has the same code, run: ${understudy(group, 'rollout', ...flags)}`;
+  const rollout =
+    status.currentPrimary === spec.primary
+      ? understudy(group, 'rollout')
+      : understudy(group, 'rollout', '--stay');
+  return say`Once ${node} has the same code, run: ${rollout}`;
 }
 
 /** Names the faults for which the primary has left `node`, since a notification may quote this finding alone. */
@@ -171,8 +174,9 @@ function automaticFailbackText(group: GroupFacts): Advice {
     return say`${primary} becomes primary again when it has been in sync for failback.stableSeconds.`;
   const event = wait.cause === 'cooldown' ? 'the cooldown ends' : `${wait.cause} opens`;
   const why = `The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}.`;
-  const force = windowOpensAt(group.spec.switchover.window, group) === undefined ? [] : ['--force'];
-  return worded({ why, step: say`To fail back now, run: ${understudy(group, 'failback', ...force)}` });
+  const isOpen = windowOpensAt(group.spec.switchover.window, group) === undefined;
+  const failback = isOpen ? understudy(group, 'failback') : understudy(group, 'failback', '--force');
+  return worded({ why, step: say`To fail back now, run: ${failback}` });
 }
 
 /** Returns why the primary has not moved off its drained node, or undefined if that node is not drained. */

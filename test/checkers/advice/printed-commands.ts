@@ -56,7 +56,7 @@ export const kindsOf = ({ args, andThen }: Remedy): string[] =>
 const free = [
   /^(understudy|kubectl understudy|sh take-over|\S+\/understudy-node)$/,
   /^systemctl (start|stop|restart) understudy$/,
-  /^(journalctl|tail|df|du|ssh-keyscan|ssh-keygen -lf|openssl rand|kubectl exec (cat|understudy))$/,
+  /^(journalctl|tail|df|du|ss|ssh-keyscan|ssh-keygen -lf|openssl rand|kubectl exec (cat|understudy))$/,
   /^sh -c du [^;&]*\| sort -h \| tail -n 20$/,
   /^systemctl (status|cat|show)\b/,
   /^kubectl (get|describe|logs|rollout status)$/,

@@ -103,7 +103,8 @@ function probing(suite: Suite): void {
     refusedWith(await node.admitReplicas(['peer'], runId), 'NotConnected');
     const { guard, version } = await primaryView(node);
     const hidden = version?.startsWith('Redis 6.') === true ? { hidesSaves: true } : {};
-    assert.deepEqual(guard, { isOn: true, admitted: [], ...hidden });
+    const { roleCommands = 0, ...state } = guard ?? {};
+    assert.deepEqual([state, roleCommands], [{ isOn: true, admitted: [], ...hidden }, 0]);
   });
 
   suite('a pair shows its roles, one history, and each other', async ({ primary, replica, inSync }) => {

@@ -49,7 +49,7 @@ for (const [checker, args, expected] of [...nonsense, ...unknown])
     const { ok, error } = JSON.parse(line) as { ok: unknown; error: unknown };
     assert.equal(ok, false);
     assert.match(String(error), new RegExp(expected));
-    assert.match(stderr, /^npm run /m);
+    assert.match(stderr, /^(npm run|\.ci\/suite) /m);
     assert.doesNotMatch(stderr, /^\s+at /m);
   });
 

@@ -19,6 +19,7 @@ const node = {
   enabledUnits: [],
   missingUnits: [],
   otherGroups: [],
+  unitsWithDropIn: [],
 } as unknown as NodeState;
 
 test('setup lists the soft-reboot unit and the sysctl file, and teardown only what it removes', () => {

@@ -144,7 +144,7 @@ test('a command withdraws a request that the controller ignores, along with aban
     { kind: 'doctor' },
     { say: () => undefined, signal: t.signal },
   );
-  assert.match(JSON.stringify(answer), /notTaken.*earlier release/);
+  assert.match(JSON.stringify(answer), /notTaken.*No controller accepted the request/);
   assert.deepEqual(Object.values(stage.annotations), ['', '']);
 });
 
