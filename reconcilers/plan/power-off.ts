@@ -49,6 +49,7 @@ export function powerRecheck({ nodes, status }: GroupFacts, from: NodeFacts): Ef
   const isPromoted = nodes.some(({ primary }) => primary !== undefined);
   const restartsFenced =
     lastSeenOf(status, from)?.refusesAlone === true && status.configNotSaved?.includes(from.name) !== true;
+  // safeguard: power-recheck
   return isPromoted || restartsFenced ? [] : [{ kind: 'askWhetherOff', node: from.name, isRecheck: true }];
 }
 

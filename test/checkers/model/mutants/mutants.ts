@@ -211,7 +211,8 @@ export const mutants: readonly Mutant[] = [
     name: 'keeps the "off" of a fence although the node has answered since',
     breaks: 'S1',
     world: after(2, ['pull a'], { writes: 1 }),
-    mutation: { 'off-but-alive': remove },
+    // In this world, the second power query before a promotion would notice the boot too.
+    mutation: { 'off-but-alive': remove, 'power-recheck': '[]' },
   },
   {
     name: 'takes every silent primary for one that refuses writes',
