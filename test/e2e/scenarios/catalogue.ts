@@ -165,6 +165,7 @@ export const catalogue: readonly Row[] = [
   [hosts.powerLossLease],
   [hosts.powerLossUnfenced, 'variant', gate],
   [hosts.deadHostReturns, 'variant', gate],
+  [hosts.unsupportedScript],
   [reboots.rebootWithFence, 'variant'],
   [network.primaryUnplugged('drop')],
   [network.primaryUnplugged('link'), 'variant'],

@@ -1,6 +1,7 @@
 /** A whole host fails, or something on it other than Redis. */
 
 import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { FencingProof, Status } from '../../../../crd/status.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { followAdviceOf } from '../../../checkers/advice/shell.ts';
@@ -81,6 +82,30 @@ export const powerLossUnfenced: Scenario = {
 };
 
 const user = 'understudy';
+
+export const unsupportedScript: Scenario = {
+  name: 'unsupported-script',
+  about:
+    'The nodes have the script of 0.4.0, and the primary is cut off: no lease counts, so the group waits.',
+  group: { user },
+  failoverReady: Reason.FencingMissing,
+  async before(stage) {
+    await stage.install();
+    const recording = '/opt/understudy/test/compat/releases/37c08ba/node.tar.gz';
+    const script = 'usr/local/lib/understudy/understudy-node';
+    for (const node of nodeNames) await stage.on(node, `tar -xzOf ${recording} ${script} >/${script}`);
+  },
+  async run(stage) {
+    assert.match(stage.condition('FailoverReady')?.message ?? '', /not one that this controller supports/);
+    await stage.lab.cut('ct100');
+    await delay(2 * beyondLeaseMs);
+    assert.ok(!stage.actions.includes('startUnits ct101'));
+    await stage.lab.kill('ct100');
+    await stage.command('confirm-off', 'ct100');
+    await stage.until('the programs have moved', () => stage.actions.includes('startUnits ct101'));
+    return tookOverBy(stage, 'OperatorConfirmed');
+  },
+};
 
 export const deadHostReturns: Scenario = {
   name: 'dead-host-returns',
