@@ -177,7 +177,9 @@ test('a rollout is refused for cold containers, and brings warm ones a new image
   await editSpec({ units: specUnits(Object.fromEntries(bots.map((name) => [name, warm]))) });
   assert.match(await understudy('setup --yes'), /bots is protected/);
   assert.match(await understudy('rollout || :'), /has not been seen to read its gate/);
-  await on(second, `systemctl restart ${bots.join(' ')}`);
+  // Not `systemctl restart`: that leaves the container of compose-bot running.
+  await understudy('hold --all');
+  await understudy('release --all');
   await untilWaiting(first, bots);
   await Promise.all(nodes.map((node) => importBot(lab, node, bot('v2'))));
   logs.moves++;
