@@ -47,7 +47,14 @@ export function httpSide(options: HttpOptions, context: HttpContext): HttpSide {
     httpTokenFrom === undefined || requests === undefined
       ? undefined
       : { sessions: new Sessions(() => tokenIn(httpTokenFrom)), requests };
-  const page = new PageServer({ feed, masker: log.masker, isSecure: httpCertFrom !== undefined, control });
+  const page = new PageServer({
+    feed,
+    whyNotReady,
+    storedKeys: () => context.directory.groups().map(({ key }) => key),
+    masker: log.masker,
+    isSecure: httpCertFrom !== undefined,
+    control,
+  });
   const warn = certificateLog(log);
   let server: Awaited<ReturnType<typeof serveHttp>> | undefined;
   const handlers: HttpHandlers = {

@@ -90,9 +90,7 @@ export class GroupFeed {
     return this.#views.get(key)?.groupView;
   }
 
-  /** The group of that name, or the first one. */
-  view(key: string | undefined): PageView | undefined {
-    const groupKey = key ?? this.list()[0]?.key ?? '';
+  view(groupKey: string): PageView | undefined {
     const latest = this.#views.get(groupKey);
     const fault = this.#faults.get(groupKey);
     const view = latest && pageView(latest.groupView, groupKey, latest.lag);

@@ -8,7 +8,7 @@ import { shippedFile } from '../../ports/shipped-files.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { TextPart } from '../render/wrap.ts';
-import type { GroupFeed } from './group-feed.ts';
+import { pageState, type StateSource } from './page-state.ts';
 import type { Sessions } from './sessions.ts';
 
 /** The preview of a switchover: its steps, or why it would be refused. */
@@ -23,8 +23,7 @@ export interface PageRequests {
   pause(key: string, isPaused: boolean): Promise<void>;
 }
 
-export interface PageOptions {
-  readonly feed: GroupFeed;
+export interface PageOptions extends StateSource {
   /** Absent: the web UI is read-only. */
   readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests } | undefined;
   readonly isSecure: boolean;
@@ -96,11 +95,9 @@ export class PageServer {
       timer = undefined;
       // A reader that does not keep up gets the newest view later.
       if (response.writableNeedDrain) return;
-      const view = feed.view(group);
-      const groups = feed.list().slice(0, 100);
       const mode =
         control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
-      response.write(`data: ${this.#json({ view, groups, mode })}\n\n`);
+      response.write(`data: ${this.#json({ ...pageState(this.#options, group), mode })}\n\n`);
     };
     const unsubscribe = feed.listen((key) => {
       if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);

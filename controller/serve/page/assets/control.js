@@ -60,7 +60,7 @@ async function switchOver(group, to) {
   if (!plan.ok) {
     const why = plan.words === undefined ? [plan.message] : words(plan.words);
     dialog().replaceChildren(
-      el('h2', {}, `${to} cannot take over now`),
+      el('h2', {}, `${to} cannot take over ${group} now`),
       el('p', {}, ...why),
       el('div', { class: 'row' }, cancel()),
     );
@@ -70,18 +70,22 @@ async function switchOver(group, to) {
   const name = el('input', { id: 'name', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
   const steps = el('ol', {}, ...plan.steps.map((step) => el('li', {}, step)));
   const label = el('label', { for: 'name' }, `To confirm, type the name of the node: ${to}`);
-  open(`Switch over to ${to}`, [el('p', {}, 'The controller will run these steps:'), steps, label, name], {
-    button: `Switch over to ${to}`,
-    isReady: () => name.value.trim() === to,
-    send: () => ask('switchover', { group, to, confirm: name.value.trim() }),
-  });
+  open(
+    `Switch ${group} over to ${to}`,
+    [el('p', {}, 'The controller will run these steps:'), steps, label, name],
+    {
+      button: `Switch over to ${to}`,
+      isReady: () => name.value.trim() === to,
+      send: () => ask('switchover', { group, to, confirm: name.value.trim() }),
+    },
+  );
 }
 
 function pause(group, isPaused) {
   const text = isPaused
     ? 'The controller will suspend all changes, including failover, until you resume the group.'
     : 'The controller will manage the group again.';
-  open(isPaused ? 'Pause' : 'Resume', [el('p', {}, text)], {
+  open(`${isPaused ? 'Pause' : 'Resume'} ${group}`, [el('p', {}, text)], {
     button: isPaused ? 'Pause' : 'Resume',
     send: () => ask('pause', { group, paused: isPaused }),
   });

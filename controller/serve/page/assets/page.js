@@ -95,19 +95,18 @@ function speak(headlines) {
   at('spoken').textContent = text;
 }
 
-function show({ view, groups, mode }) {
-  at('choice').hidden = groups.length < 2;
-  draw('groups', groups.length < 2 ? [] : groups, (all) =>
+function show({ group, view, absence, groups, mode }) {
+  at('choice').hidden = groups.every(({ key }) => key === group);
+  draw('groups', groups, (all) =>
     all.map(({ key, isReady }) =>
       el('option', { value: key, selected: key === view?.group }, `${isReady ? '' : '⚠ '}${key}`),
     ),
   );
   at('groups').hidden = false;
-  const none = 'This controller manages no groups. In Kubernetes, another replica may be the leader.';
-  const headlines = view?.headlines ?? [{ level: 'warn', words: [{ text: none }] }];
+  const headlines = view?.headlines ?? [{ level: 'warn', words: [{ text: absence }] }];
   const [worst] = headlines;
-  document.title = `${worst.level === 'good' ? '' : '⚠ '}${view?.group ?? 'Understudy'}`;
-  at('group').textContent = view === undefined ? 'Understudy' : view.group;
+  document.title = `${worst.level === 'good' ? '' : '⚠ '}${group ?? 'Understudy'}`;
+  at('group').textContent = group ?? 'Understudy';
   speak(headlines);
   draw('headline', headlines, (all) =>
     all.map(({ level, words: parts }) => el('p', { class: `headline ${level}` }, ...words(parts))),
@@ -150,11 +149,16 @@ let source;
 
 function connect(group) {
   source?.close();
-  shown.clear();
   source = new EventSource(`/events${group === '' ? '' : `?group=${encodeURIComponent(group)}`}`);
   source.onmessage = ({ data }) => {
     [heardAt, heardTick] = [Date.now(), performance.now()];
-    show(JSON.parse(data));
+    const state = JSON.parse(data);
+    if (group === '' && state.group !== undefined) {
+      // From now on the address names the group, so that no other can take its place.
+      history.replaceState(null, '', `#${encodeURI(state.group)}`);
+      connect(state.group);
+    }
+    show(state);
     tellAge();
   };
 }
@@ -172,9 +176,26 @@ function tellAge() {
     : `live, ${clock(heardAt)}`;
 }
 
+function groupInAddress() {
+  const written = location.hash.slice(1);
+  try {
+    return decodeURIComponent(written);
+  } catch {
+    return written;
+  }
+}
+
+/** Nothing of the previous group stays, least of all its buttons and its dialog. */
+function navigate() {
+  const group = groupInAddress();
+  at('ask').close();
+  show({ group: group || undefined, absence: 'Connecting to the controller …', groups: [] });
+  connect(group);
+}
+
 setInterval(tellAge, 1000);
 at('groups').addEventListener('change', ({ target }) => {
   location.hash = target.value;
 });
-addEventListener('hashchange', () => connect(decodeURIComponent(location.hash.slice(1))));
-connect(decodeURIComponent(location.hash.slice(1)));
+addEventListener('hashchange', navigate);
+navigate();

@@ -1,3 +1,4 @@
+import axeCore from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
 /** Debian's browser, without a window. */
@@ -30,4 +31,18 @@ export async function openPage(
   });
   await page.goto(url);
   return { page, faults };
+}
+
+/** What axe-core, the checker of the accessibility guidelines, finds wrong. */
+export async function barriers(page: Page): Promise<string[]> {
+  await page.evaluate(axeCore.source);
+  return page.evaluate(async () => {
+    const checker = (
+      globalThis as unknown as {
+        axe: { run: () => Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> };
+      }
+    ).axe;
+    const { violations } = await checker.run();
+    return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
+  });
 }

@@ -2,13 +2,11 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, type TestContext, test } from 'node:test';
-import axeCore from 'axe-core';
+import { after, before, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
-import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
-import { GroupStage, type StageOptions } from '../../commands/cli/group-stage.ts';
-import { appearances, openPage, startBrowser } from './browser.ts';
+import { appearances, barriers, openPage, startBrowser } from './browser.ts';
+import { served, token } from './served.ts';
 
 /** Where pictures of every state go, if somebody wants to look at them. */
 const album = process.env.UNDERSTUDY_PICTURES;
@@ -22,49 +20,6 @@ after(() => shared.browser?.close());
 function browser(): Browser {
   assert.ok(shared.browser);
   return shared.browser;
-}
-
-const token = 'a token that nobody guesses';
-
-interface Served {
-  readonly stage: GroupStage;
-  readonly url: string;
-}
-
-/** A real group with its page. `spoil` is done before the controller starts; then nobody waits until the group is ready. */
-async function served(
-  t: TestContext,
-  options: StageOptions = { unit: true },
-  spoil?: (stage: GroupStage) => Promise<void>,
-): Promise<Served> {
-  const accepted = ['NoPersistence', ...(options.unit === true ? [] : ['FencingMissing'])];
-  const acknowledge = `  acknowledge: ${JSON.stringify(accepted.map((reason) => ({ reason })))}\n`;
-  const stage = await GroupStage.start({ ...options, spec: `${options.spec ?? ''}${acknowledge}` });
-  t.after(() => stage.stop());
-  await spoil?.(stage);
-  const port = await freePort();
-  const url = `http://127.0.0.1:${port}/`;
-  const file = join(stage.folder, 'token');
-  writeFileSync(file, `${token}\n`);
-  stage.startController('--http', String(port), '--http-token-from', file);
-  if (spoil === undefined)
-    await stage.untilCondition('FailoverReady', options.unit === true ? 'WouldSucceed' : 'FencingMissing');
-  else await until('the page', async () => (await fetch(url).catch(() => undefined))?.ok);
-  return { stage, url };
-}
-
-/** What axe-core, the checker of the accessibility guidelines, finds wrong. */
-async function barriers(page: Page): Promise<string[]> {
-  await page.evaluate(axeCore.source);
-  return page.evaluate(async () => {
-    const checker = (
-      globalThis as unknown as {
-        axe: { run: () => Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> };
-      }
-    ).axe;
-    const { violations } = await checker.run();
-    return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
-  });
 }
 
 const headline = async (page: Page): Promise<string> => (await page.locator('#headline').textContent()) ?? '';
