@@ -39,9 +39,12 @@ export class StandbyPage {
   }
 
   #tick(): void {
-    const { feed, store } = this.#options;
+    const { feed, store, isStoreReachable } = this.#options;
     const groups = store.keys().flatMap((key) => store.get(key) ?? []);
-    const viewedKeys = feed.mirror(new Map(groups.map(({ key, status }) => [key, status])));
+    const viewedKeys = feed.mirror(
+      new Map(groups.map(({ key, status }) => [key, status])),
+      isStoreReachable(),
+    );
     for (const key of this.#probes.keys()) if (!viewedKeys.includes(key)) this.#drop(key);
     for (const key of viewedKeys) void this.#show(key);
   }

@@ -1,10 +1,11 @@
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
-import { isReady } from '../render/conditions.ts';
+import { healthOf, recordedHealth } from '../render/conditions.ts';
 import type { FindDocument, GroupView } from '../render/group-view.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
+import { type GroupRow, groupRow, unprobedRow } from './overview.ts';
 import { type PageView, pageView, problemRow } from './page-view.ts';
 
 interface Fault {
@@ -17,12 +18,6 @@ interface LatestView {
   readonly lag: LagHistory;
 }
 
-export interface ListedGroup {
-  readonly key: string;
-  readonly isReady: boolean;
-  readonly message: string;
-}
-
 /** Holds the latest view of each group for the web UI, and notifies listeners of changes. */
 export class GroupFeed {
   readonly #find: FindDocument;
@@ -31,7 +26,9 @@ export class GroupFeed {
   readonly #faults = new Map<string, Fault>();
   /** The stored status of every group, while another controller leads. */
   #mirrored: ReadonlyMap<string, Status> = new Map();
-  /** Each listener with the group that it shows; undefined for the first group. */
+  /** Whether another controller can be assumed to keep `#mirrored` up to date. */
+  #isLed = true;
+  /** Each listener with the group that it shows; undefined for the overview. */
   readonly #listeners = new Map<(key: string) => void, string | undefined>();
 
   constructor(find: FindDocument) {
@@ -56,12 +53,10 @@ export class GroupFeed {
   /**
    * While another controller leads: stores the statuses, and returns the groups open in a browser. Drops other views.
    */
-  mirror(records: ReadonlyMap<string, Status>): readonly string[] {
+  mirror(records: ReadonlyMap<string, Status>, isLed: boolean): readonly string[] {
     this.#mirrored = records;
-    const first = this.list().find(({ key }) => records.has(key))?.key ?? '';
-    const viewed = new Set(
-      [...this.#listeners.values()].map((key) => key ?? first).filter((key) => records.has(key)),
-    );
+    this.#isLed = isLed;
+    const viewed = new Set([...records.keys()].filter((key) => this.#isViewed(key)));
     for (const key of [...this.#views.keys(), ...this.#faults.keys()])
       if (!viewed.has(key)) this.#forget(key);
     return [...viewed];
@@ -97,21 +92,23 @@ export class GroupFeed {
     return fault === undefined ? view : faultView(groupKey, fault, view);
   }
 
-  /** All groups; those that are not ready come first. */
-  list(): readonly ListedGroup[] {
-    const keys = [...new Set([...this.#mirrored.keys(), ...this.#views.keys(), ...this.#faults.keys()])];
-    return keys
-      .map((key): ListedGroup => {
-        const fault = this.#faults.get(key);
-        const status = this.#mirrored.get(key) ?? this.#views.get(key)?.groupView.recorded;
-        const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-        return {
-          key,
-          isReady: fault === undefined && isReady(status ?? {}),
-          message: fault?.message ?? ready?.message ?? '',
-        };
-      })
-      .sort((one, other) => Number(one.isReady) - Number(other.isReady) || (one.key < other.key ? -1 : 1));
+  keys(): readonly string[] {
+    return [...new Set([...this.#mirrored.keys(), ...this.#views.keys(), ...this.#faults.keys()])];
+  }
+
+  row(key: string): GroupRow {
+    const fault = this.#faults.get(key);
+    if (fault !== undefined) return { key, level: 'bad', verdict: faultText(fault) };
+    const view = this.groupView(key);
+    if (view !== undefined) return groupRow(key, healthOf(view), view.situation.spec);
+    const [status, document] = [this.#mirrored.get(key), this.#find(key)];
+    if (status?.conditions === undefined || document === undefined) return unprobedRow(key);
+    const health = recordedHealth({ ...document, status, controllerRunning: this.#isLed }, Date.now());
+    return groupRow(key, health, document.group.spec);
+  }
+
+  #isViewed(key: string): boolean {
+    return this.#listeners.values().some((viewed) => viewed === key);
   }
 
   #onDecided({ key, decision, situation }: Extract<ControllerEvent, { kind: 'decided' }>): void {
@@ -146,6 +143,8 @@ export class GroupFeed {
   }
 }
 
+const faultText = ({ message }: Fault): string => `The controller cannot probe this group: ${message}`;
+
 const faultView = (group: string, fault: Fault, known: PageView | undefined): PageView => ({
   at: Date.now(),
   isPaused: false,
@@ -158,7 +157,5 @@ const faultView = (group: string, fault: Fault, known: PageView | undefined): Pa
   failover: undefined,
   problems: fault.findings.map(problemRow),
   group,
-  headlines: [
-    { level: 'bad', words: [{ text: `The controller cannot probe this group: ${fault.message}` }] },
-  ],
+  headlines: [{ level: 'bad', words: [{ text: faultText(fault) }] }],
 });

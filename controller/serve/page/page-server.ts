@@ -31,7 +31,7 @@ export interface PageOptions extends StateSource {
 }
 
 /** The web UI's static files. Nothing comes from elsewhere, so it works without the internet. */
-const files = ['page.css', 'page.js', 'chart.js', 'control.js', 'element.js', 'icon.svg'];
+const files = ['page.css', 'page.js', 'chart.js', 'control.js', 'element.js', 'overview.js', 'icon.svg'];
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -66,7 +66,7 @@ export class PageServer {
     const file = url.pathname === '/' ? 'index.html' : files.find((name) => url.pathname === `/${name}`);
     if (request.method === 'GET' && file !== undefined) await sendFile(response, file);
     else if (request.method === 'GET' && url.pathname === '/events')
-      this.#stream(request, response, url.searchParams.get('group') ?? undefined);
+      this.#stream(request, response, url.searchParams);
     else if (request.method === 'POST' && url.pathname.startsWith('/ask/')) {
       const { status, body } = await this.#onPost(request, response, url.pathname.slice('/ask/'.length));
       response
@@ -83,7 +83,8 @@ export class PageServer {
   }
 
   /** Sends the whole view as a server-sent event whenever it may have changed. */
-  #stream(request: IncomingMessage, response: ServerResponse, group: string | undefined): void {
+  #stream(request: IncomingMessage, response: ServerResponse, query: URLSearchParams): void {
+    const group = query.get('group') ?? undefined;
     const { feed, control } = this.#options;
     response.writeHead(200, {
       ...safeHeaders,
@@ -97,11 +98,11 @@ export class PageServer {
       if (response.writableNeedDrain) return;
       const mode =
         control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
-      response.write(`data: ${this.#json({ ...pageState(this.#options, group), mode })}\n\n`);
+      response.write(`data: ${this.#json({ ...pageState(this.#options, query), mode })}\n\n`);
     };
     const unsubscribe = feed.listen((key) => {
       if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);
-    }, group);
+    }, pageState(this.#options, query).group);
     request.on('close', () => {
       unsubscribe();
       clearTimeout(timer);

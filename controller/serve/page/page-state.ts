@@ -1,4 +1,5 @@
-import type { GroupFeed, ListedGroup } from './group-feed.ts';
+import type { GroupFeed } from './group-feed.ts';
+import { type GroupRow, worstFirst } from './overview.ts';
 import type { PageView } from './page-view.ts';
 
 export interface StateSource {
@@ -15,16 +16,21 @@ export interface PageState {
   readonly view?: PageView | undefined;
   /** Why there is nothing to show. */
   readonly absence?: string;
-  readonly groups: readonly ListedGroup[];
+  /** The overview, which stands in place of a group. */
+  readonly rows?: readonly GroupRow[];
+  readonly hasOtherGroups?: boolean;
 }
 
-/** `asked`: the group that the address names, if any. */
-export function pageState(source: StateSource, asked: string | undefined): PageState {
-  const groups = source.feed.list();
-  const keys = [...new Set([...groups.map(({ key }) => key), ...source.storedKeys()])];
-  const group = asked ?? keys[0];
-  const view = group === undefined ? undefined : source.feed.view(group);
-  return { group, groups, ...(view === undefined ? { absence: absenceOf(source, keys, group) } : { view }) };
+/** `query` names a `group`, or asks for the `overview`. With neither, it means the only group, or else the overview. */
+export function pageState(source: StateSource, query: URLSearchParams): PageState {
+  const { feed } = source;
+  const keys = [...new Set([...feed.keys(), ...source.storedKeys()])];
+  const group = query.get('group') ?? (keys.length === 1 && !query.has('overview') ? keys[0] : undefined);
+  if (group === undefined && keys.length > 0)
+    return { rows: keys.map((key) => feed.row(key)).sort(worstFirst) };
+  const view = group === undefined ? undefined : feed.view(group);
+  const content = view === undefined ? { absence: absenceOf(source, keys, group) } : { view };
+  return { group, hasOtherGroups: keys.some((key) => key !== group), ...content };
 }
 
 function absenceOf({ whyNotReady }: StateSource, keys: readonly string[], group: string | undefined): string {

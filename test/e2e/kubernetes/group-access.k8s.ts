@@ -21,8 +21,8 @@ after(() => server.stop());
 groupAccessSuite(inCluster(() => server));
 
 /** Reads the web UI's event stream until it shows this primary. */
-async function untilShown(replica: ClusterController, primary: string): Promise<void> {
-  const { body } = await fetch(`http://127.0.0.1:${await replica.httpPort()}/events`, {
+async function untilShown(replica: ClusterController, group: string, primary: string): Promise<void> {
+  const { body } = await fetch(`http://127.0.0.1:${await replica.httpPort()}/events?group=${group}`, {
     signal: AbortSignal.timeout(60_000),
   });
   let text = '';
@@ -47,7 +47,7 @@ test('two replicas serve operators', async (t) => {
   await t.test(
     'the standby shows the group, changes nothing, and disconnects when the page is closed',
     async () => {
-      await untilShown(standby, 'a');
+      await untilShown(standby, `${stage.namespace}/pair`, 'a');
       assert.deepEqual(await stage.effects(standby), []);
       const admin = await stage.server('a').admin();
       const isGone = async () =>
@@ -93,9 +93,9 @@ test('two replicas serve operators', async (t) => {
   });
 
   await t.test('the standby shows the new primary, before and after it takes over', async () => {
-    await untilShown(standby, 'b');
+    await untilShown(standby, `${stage.namespace}/pair`, 'b');
     await leader.stop();
     await standby.leads();
-    await untilShown(standby, 'b');
+    await untilShown(standby, `${stage.namespace}/pair`, 'b');
   });
 });

@@ -1,6 +1,7 @@
 import { lagChart } from './chart.js';
 import { control } from './control.js';
 import { el, words } from './element.js';
+import { addressOf, overviewRow, summary } from './overview.js';
 
 const at = (id) => document.getElementById(id);
 const shown = new Map();
@@ -95,15 +96,10 @@ function speak(headlines) {
   at('spoken').textContent = text;
 }
 
-function show({ group, view, absence, groups, mode }) {
-  at('choice').hidden = groups.every(({ key }) => key === group);
-  draw('groups', groups, (all) =>
-    all.map(({ key, isReady }) =>
-      el('option', { value: key, selected: key === view?.group }, `${isReady ? '' : '⚠ '}${key}`),
-    ),
-  );
-  at('groups').hidden = false;
-  const headlines = view?.headlines ?? [{ level: 'warn', words: [{ text: absence }] }];
+function show({ group, view, absence, rows, hasOtherGroups, mode }) {
+  at('all').hidden = !hasOtherGroups;
+  draw('overview', rows, (all) => all.map(overviewRow));
+  const headlines = view?.headlines ?? [rows ? summary(rows) : { level: 'warn', words: [{ text: absence }] }];
   const [worst] = headlines;
   document.title = `${worst.level === 'good' ? '' : '⚠ '}${group ?? 'Understudy'}`;
   at('group').textContent = group ?? 'Understudy';
@@ -147,17 +143,17 @@ let heardAt;
 let heardTick = 0;
 let source;
 
-function connect(group) {
+function connect(query) {
   source?.close();
-  source = new EventSource(`/events${group === '' ? '' : `?group=${encodeURIComponent(group)}`}`);
+  source = new EventSource(`/events?${new URLSearchParams(query)}`);
   source.onmessage = ({ data }) => {
     [heardAt, heardTick] = [Date.now(), performance.now()];
     const state = JSON.parse(data);
-    if (group === '' && state.group !== undefined) {
-      // From now on the address names the group, so that no other can take its place.
-      history.replaceState(null, '', `#${encodeURI(state.group)}`);
-      connect(state.group);
-    }
+    // The first answer settles what `/` stands for, so that nothing else can take its place later.
+    if (query.group === undefined && state.group !== undefined) {
+      history.replaceState(null, '', addressOf(state.group));
+      connect({ group: state.group });
+    } else if (query.overview === undefined && state.rows !== undefined) connect({ overview: '' });
     show(state);
     tellAge();
   };
@@ -189,13 +185,10 @@ function groupInAddress() {
 function navigate() {
   const group = groupInAddress();
   at('ask').close();
-  show({ group: group || undefined, absence: 'Connecting to the controller …', groups: [] });
-  connect(group);
+  show({ group: group || undefined, absence: 'Connecting to the controller …' });
+  connect(group === '' ? {} : { group });
 }
 
 setInterval(tellAge, 1000);
-at('groups').addEventListener('change', ({ target }) => {
-  location.hash = target.value;
-});
 addEventListener('hashchange', navigate);
 navigate();

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage } from '../../commands/cli/group-stage.ts';
-import { openPage, startBrowser } from './browser.ts';
+import { barriers, openPage, startBrowser } from './browser.ts';
 import { logIn, token } from './served.ts';
 
 const longName = `users-${'x'.repeat(57)}`;
@@ -58,5 +58,22 @@ test('a controller with several groups', async (t) => {
     await page.goto(`${url}#${longName}`);
     await page.getByRole('heading', { name: longName }).waitFor();
     assert.equal(await page.getByRole('dialog').count(), 0);
+  });
+
+  await t.test('the overview has a row for each group, the worst first, and fits a phone', async () => {
+    const fits = (): Promise<boolean> => page.evaluate('document.documentElement.scrollWidth <= innerWidth');
+    assert.ok(await fits());
+    await users.pair.primary.kill();
+    await page.getByRole('link', { name: 'All groups' }).click();
+    await page.locator('#overview .bad', { hasText: 'unreachable' }).waitFor();
+    const [first = '', second = ''] = await page.locator('#overview li').allTextContents();
+    assert.match(first, /^users-x+.*Not ready for a failover$/s);
+    assert.match(second, /^auth.*paused.*Primary: a/s);
+    assert.equal(await page.locator('#headline').textContent(), '2 of 2 groups need attention.');
+    assert.equal(await page.locator('#control').isVisible(), false);
+    assert.ok(await fits());
+    assert.deepEqual(await barriers(page), []);
+    await page.getByRole('link', { name: 'auth' }).click();
+    await page.getByRole('button', { name: 'Resume' }).waitFor();
   });
 });
