@@ -1,20 +1,13 @@
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
-import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { GroupFeed } from '../../serve/page/group-feed.ts';
 import type { PageRequests } from '../../serve/page/page-server.ts';
 import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
+import { moveCosts, moveKind } from '../../serve/render/move-cost.ts';
 import { partsOf } from '../../serve/render/wrap.ts';
 import { usingGroup } from '../access/open-group.ts';
-import {
-  isPrimaryAlready,
-  moveRequest,
-  submitMove,
-  whyRefused,
-  withRequest,
-} from '../operations/move-request.ts';
+import { isPrimaryAlready, moveRequest, submitMove, whyRefused } from '../operations/move-request.ts';
 import { setPaused } from '../operations/set-paused.ts';
 
 /** Implements the web UI's plan, switchover and pause, through the same interface as the commands. */
@@ -38,8 +31,7 @@ export function pageRequests(
       const request = moveRequest(view.recorded, to, view.decision.verdict.current);
       const refusal = whyRefused(view, request);
       if (refusal !== undefined) return { ok: false, words: partsOf(refusal) };
-      const { actions } = reconcile(withRequest(view.situation, request));
-      return { ok: true, steps: actions.map(actionText) };
+      return { ok: true, kind: moveKind(view), costs: moveCosts(view, to) };
     },
     switchover: async (key, to) => {
       const view = viewOf(key);

@@ -82,7 +82,7 @@ function refusalIfUnreachable(situation: Situation, to: string): RequestRefusal 
   return { reason: Reason.CandidateUnreachable, message: `${to} ${problem}.` };
 }
 
-export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {
+function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {
   const failback = failbackEpoch === undefined ? {} : { failbackEpoch };
   return {
     ...situation,

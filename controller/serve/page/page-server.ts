@@ -7,13 +7,14 @@ import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { MoveKind } from '../render/move-cost.ts';
 import type { TextPart } from '../render/wrap.ts';
 import { pageState, type StateSource } from './page-state.ts';
 import type { Sessions } from './sessions.ts';
 
-/** The preview of a switchover: its steps, or why it would be refused. */
+/** The preview of a switchover or failover: what it costs, or why it would be refused. */
 type PlannedMove =
-  | { readonly ok: true; readonly steps: readonly string[] }
+  | { readonly ok: true; readonly kind: MoveKind; readonly costs: readonly string[] }
   | { readonly ok: false; readonly words: readonly TextPart[] };
 
 /** The actions of a logged-in user. They throw UnderstudyError if the request cannot be stored. */
@@ -161,12 +162,18 @@ const refusal = (status: number, message: string): Reply => ({ status, body: { o
 async function runAction(
   requests: PageRequests,
   action: string,
-  { group, to, confirm, paused }: Readonly<Record<string, unknown>>,
+  { group, to, confirm, kind, paused }: Readonly<Record<string, unknown>>,
 ): Promise<Reply> {
   const key = String(group ?? '');
   if (action === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
   if (action === 'switchover') {
     if (to !== confirm) return refusal(400, `To confirm, type the name of the node: ${to}.`);
+    const plan = requests.plan(key, String(to ?? ''));
+    if (plan.ok && plan.kind === 'failover' && kind !== 'failover')
+      return refusal(
+        409,
+        `The primary of ${key} has stopped working, so this would be a failover, which may lose writes. Nothing was requested.`,
+      );
     await requests.switchover(key, String(to ?? ''));
   } else if (action === 'pause') await requests.pause(key, paused === true);
   else return refusal(404, 'Unknown action.');

@@ -17,6 +17,7 @@ import { downtimeText } from '../render/downtime.ts';
 import { fenceSections, fenceViewOf } from '../render/fence-section.ts';
 import type { GroupView } from '../render/group-view.ts';
 import { type Banner, bannerOf } from '../render/headline.ts';
+import { type MoveKind, moveKind } from '../render/move-cost.ts';
 import { type Cell, cellNames, nodeCells } from '../render/node-cells.ts';
 import {
   changeSections,
@@ -69,6 +70,8 @@ export interface PageView {
   readonly sections: readonly { readonly title: string; readonly lines: readonly TextParts[] }[];
   /** Nodes that a switchover could be asked for. */
   readonly others: readonly string[];
+  /** What such a request would be now. */
+  readonly moveKind?: MoveKind;
 }
 
 interface Step {
@@ -108,6 +111,7 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
     events: mainEvents(events).slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(sectionParts),
     others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== primaryName),
+    moveKind: moveKind(groupView),
   };
 }
 

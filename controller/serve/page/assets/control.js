@@ -2,6 +2,7 @@ import { el, words } from './element.js';
 
 const dialog = () => document.getElementById('ask');
 let drawn = '';
+const verbs = { switchover: 'Switch', failover: 'Fail' };
 
 async function ask(what, body) {
   const response = await fetch(`/ask/${what}`, {
@@ -68,23 +69,19 @@ async function switchOver(group, to) {
     return;
   }
   const name = el('input', { id: 'name', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
-  const steps = el('ol', {}, ...plan.steps.map((step) => el('li', {}, step)));
+  const { kind, costs } = plan;
   const label = el('label', { for: 'name' }, `To confirm, type the name of the node: ${to}`);
-  open(
-    `Switch ${group} over to ${to}`,
-    [el('p', {}, 'The controller will run these steps:'), steps, label, name],
-    {
-      button: `Switch over to ${to}`,
-      isReady: () => name.value.trim() === to,
-      send: () => ask('switchover', { group, to, confirm: name.value.trim() }),
-    },
-  );
+  open(`${verbs[kind]} ${group} over to ${to}`, [...costs.map((cost) => el('p', {}, cost)), label, name], {
+    button: `${verbs[kind]} over to ${to}`,
+    isReady: () => name.value.trim() === to,
+    send: () => ask('switchover', { group, to, kind, confirm: name.value.trim() }),
+  });
 }
 
 function pause(group, isPaused) {
   const text = isPaused
-    ? 'The controller will suspend all changes, including failover, until you resume the group.'
-    : 'The controller will manage the group again.';
+    ? 'Redis and the programs keep running. Until you resume the group, the controller repairs nothing, and does not fail over if the primary dies.'
+    : 'The controller manages the group again. It carries out any failover, switchover or repair that is due.';
   open(`${isPaused ? 'Pause' : 'Resume'} ${group}`, [el('p', {}, text)], {
     button: isPaused ? 'Pause' : 'Resume',
     send: () => ask('pause', { group, paused: isPaused }),
@@ -93,7 +90,7 @@ function pause(group, isPaused) {
 
 /** The buttons, for those who may press them. */
 export function control(place, { view, mode }) {
-  const state = JSON.stringify([mode, view?.group, view?.others, view?.isPaused]);
+  const state = JSON.stringify([mode, view?.group, view?.others, view?.isPaused, view?.moveKind]);
   if (state === drawn) return;
   drawn = state;
   place.hidden = mode === 'readOnly' || view === undefined;
@@ -101,10 +98,14 @@ export function control(place, { view, mode }) {
     place.replaceChildren(el('button', { type: 'button', click: logIn }, 'Log in to switch over or pause'));
     return;
   }
-  const { group, others = [], isPaused } = view ?? {};
+  const { group, others = [], isPaused, moveKind } = view ?? {};
   place.replaceChildren(
     ...others.map((to) =>
-      el('button', { type: 'button', click: () => void switchOver(group, to) }, `Switch over to ${to} …`),
+      el(
+        'button',
+        { type: 'button', click: () => void switchOver(group, to) },
+        `${verbs[moveKind]} over to ${to} …`,
+      ),
     ),
     el('button', { type: 'button', click: () => pause(group, !isPaused) }, isPaused ? 'Resume …' : 'Pause …'),
     el(

@@ -132,7 +132,7 @@ test('somebody who knows the token switches over and pauses there, by keyboard a
   await page.getByLabel('Token').fill(token);
   await page.keyboard.press('Enter');
   await page.getByRole('button', { name: 'Switch over to b' }).press('Enter');
-  await page.getByText('pause writes, wait for b to catch up').waitFor();
+  await page.getByText('The programs stop on a, and are down until they have started on b.').waitFor();
   const go = page.getByRole('button', { name: 'Switch over to b', exact: true });
   assert.ok(await go.isDisabled());
   await page.keyboard.type('b');
