@@ -16,9 +16,16 @@ interface Fault {
 interface LatestView {
   readonly groupView: GroupView;
   readonly lag: LagHistory;
+  /** By `performance.now()`. */
+  readonly storedAt: number;
 }
 
-/** Holds the latest view of each group for the web UI, and notifies listeners of changes. */
+/** A group counts as open in a browser for this long (ms) after it was last asked for. */
+const viewedMs = 5_000;
+/** A view that is older than this (s) is marked as out of date. */
+const maxAgeSeconds = 30;
+
+/** Holds the latest view of each group for the web UI. */
 export class GroupFeed {
   readonly #find: FindDocument;
   readonly #views = new Map<string, LatestView>();
@@ -28,8 +35,8 @@ export class GroupFeed {
   #mirrored: ReadonlyMap<string, Status> = new Map();
   /** Whether another controller can be assumed to keep `#mirrored` up to date. */
   #isLed = true;
-  /** Each listener with the group that it shows; undefined for the overview. */
-  readonly #listeners = new Map<(key: string) => void, string | undefined>();
+  /** When a browser last asked for each mirrored group, by `performance.now()`. */
+  readonly #viewedAt = new Map<string, number>();
 
   constructor(find: FindDocument) {
     this.#find = find;
@@ -46,8 +53,6 @@ export class GroupFeed {
     else if (event.kind === 'acted' && event.action.kind === 'record' && event.outcome.kind === 'done')
       this.#onRecorded(key, event.action.status);
     else if (event.kind === 'gone' || event.kind === 'retired') this.#forget(key);
-    else return;
-    for (const listener of this.#listeners.keys()) listener(key);
   }
 
   /**
@@ -56,22 +61,20 @@ export class GroupFeed {
   mirror(records: ReadonlyMap<string, Status>, isLed: boolean): readonly string[] {
     this.#mirrored = records;
     this.#isLed = isLed;
-    const viewed = new Set([...records.keys()].filter((key) => this.#isViewed(key)));
+    for (const [key, at] of this.#viewedAt)
+      if (!records.has(key) || performance.now() - at > viewedMs) this.#viewedAt.delete(key);
     for (const key of [...this.#views.keys(), ...this.#faults.keys()])
-      if (!viewed.has(key)) this.#forget(key);
-    return [...viewed];
+      if (!this.#viewedAt.has(key)) this.#forget(key);
+    return [...this.#viewedAt.keys()];
   }
 
   /** Publishes a probe that this controller has made while it does not lead. */
   show(key: string, groupView: GroupView): void {
     this.#storeView(key, groupView);
-    for (const listener of this.#listeners.keys()) listener(key);
   }
 
-  /** Calls `listener` with the key of every group that may have changed. Returns a function that unsubscribes. */
-  listen(listener: (key: string) => void, viewed?: string): () => void {
-    this.#listeners.set(listener, viewed);
-    return () => void this.#listeners.delete(listener);
+  noteViewer(key: string): void {
+    if (this.#mirrored.has(key)) this.#viewedAt.set(key, performance.now());
   }
 
   /** Forgets all groups. Call it when this controller gains or loses the leadership. */
@@ -89,7 +92,10 @@ export class GroupFeed {
     const latest = this.#views.get(groupKey);
     const fault = this.#faults.get(groupKey);
     const view = latest && pageView(latest.groupView, groupKey, latest.lag);
-    return fault === undefined ? view : faultView(groupKey, fault, view);
+    if (fault !== undefined) return faultView(groupKey, fault, view);
+    const text = this.#ageWarning(groupKey);
+    if (view === undefined || text === undefined) return view;
+    return { ...view, headlines: [{ level: 'warn', words: [{ text }] }, ...view.headlines] };
   }
 
   keys(): readonly string[] {
@@ -100,15 +106,23 @@ export class GroupFeed {
     const fault = this.#faults.get(key);
     if (fault !== undefined) return { key, level: 'bad', verdict: faultText(fault) };
     const view = this.groupView(key);
-    if (view !== undefined) return groupRow(key, healthOf(view), view.situation.spec);
+    if (view !== undefined) {
+      const row = groupRow(key, healthOf(view), view.situation.spec);
+      const verdict = this.#ageWarning(key);
+      return verdict === undefined || row.level === 'bad' ? row : { key, level: 'warn', verdict };
+    }
     const [status, document] = [this.#mirrored.get(key), this.#find(key)];
     if (status?.conditions === undefined || document === undefined) return unprobedRow(key);
     const health = recordedHealth({ ...document, status, controllerRunning: this.#isLed }, Date.now());
     return groupRow(key, health, document.group.spec);
   }
 
-  #isViewed(key: string): boolean {
-    return this.#listeners.values().some((viewed) => viewed === key);
+  #ageWarning(key: string): string | undefined {
+    const now = performance.now();
+    const seconds = Math.round((now - (this.#views.get(key)?.storedAt ?? now)) / 1000);
+    return seconds > maxAgeSeconds
+      ? `The last probe of this group was ${seconds} s ago, so its state may have changed.`
+      : undefined;
   }
 
   #onDecided({ key, decision, situation }: Extract<ControllerEvent, { kind: 'decided' }>): void {
@@ -127,7 +141,7 @@ export class GroupFeed {
       const measured = name === decision.verdict.current ? 0 : linkStatus === 'up' ? lagBytes : undefined;
       lag.note(name, decision.verdict.settled ? measured : undefined, situation.now);
     }
-    this.#views.set(key, { groupView, lag });
+    this.#views.set(key, { groupView, lag, storedAt: performance.now() });
     this.#faults.delete(key);
   }
 

@@ -17,11 +17,21 @@ type PlannedMove =
   | { readonly ok: true; readonly kind: MoveKind; readonly costs: readonly string[] }
   | { readonly ok: false; readonly words: readonly TextPart[] };
 
+export interface Outcome {
+  readonly level: 'good' | 'warn' | 'bad';
+  readonly message: string;
+}
+
+interface StoredRequest {
+  /** Waits a limited time for the controller to carry out the request. */
+  outcome(): Promise<Outcome>;
+}
+
 /** The actions of a logged-in user. They throw UnderstudyError if the request cannot be stored. */
 export interface PageRequests {
   plan(key: string, to: string): PlannedMove;
-  switchover(key: string, to: string): Promise<void>;
-  pause(key: string, isPaused: boolean): Promise<void>;
+  switchover(key: string, to: string): Promise<StoredRequest>;
+  pause(key: string, isPaused: boolean): Promise<StoredRequest>;
 }
 
 export interface PageOptions extends StateSource {
@@ -32,7 +42,16 @@ export interface PageOptions extends StateSource {
 }
 
 /** The web UI's static files. Nothing comes from elsewhere, so it works without the internet. */
-const files = ['page.css', 'page.js', 'chart.js', 'control.js', 'element.js', 'overview.js', 'icon.svg'];
+const files = [
+  'page.css',
+  'page.js',
+  'chart.js',
+  'control.js',
+  'element.js',
+  'outcome.js',
+  'overview.js',
+  'icon.svg',
+];
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -48,8 +67,8 @@ const safeHeaders = {
   'cache-control': 'no-store',
 };
 
-/** The minimum interval (ms) between updates to a browser. */
-const pushMs = 150;
+/** The interval (ms) between updates to a browser. */
+const refreshMs = 1_000;
 const maxBodyLength = 10_000;
 const cookieName = 'understudy';
 
@@ -67,7 +86,7 @@ export class PageServer {
     const file = url.pathname === '/' ? 'index.html' : files.find((name) => url.pathname === `/${name}`);
     if (request.method === 'GET' && file !== undefined) await sendFile(response, file);
     else if (request.method === 'GET' && url.pathname === '/events')
-      this.#stream(request, response, url.searchParams);
+      this.#sendState(request, response, url.searchParams);
     else if (request.method === 'POST' && url.pathname.startsWith('/ask/')) {
       const { status, body } = await this.#onPost(request, response, url.pathname.slice('/ask/'.length));
       response
@@ -83,32 +102,19 @@ export class PageServer {
     return JSON.stringify(mapStrings(value, (text) => terminalOutput(masker.mask(text), false)));
   }
 
-  /** Sends the whole view as a server-sent event whenever it may have changed. */
-  #stream(request: IncomingMessage, response: ServerResponse, query: URLSearchParams): void {
-    const group = query.get('group') ?? undefined;
+  /**
+   * Sends the state as one server-sent event, after which the browser asks again. A stream that stayed open would
+   * use up one of the six connections that a browser shares among all its tabs.
+   */
+  #sendState(request: IncomingMessage, response: ServerResponse, query: URLSearchParams): void {
     const { feed, control } = this.#options;
-    response.writeHead(200, {
-      ...safeHeaders,
-      'content-type': 'text/event-stream; charset=utf-8',
-      'x-accel-buffering': 'no',
-    });
-    let timer: NodeJS.Timeout | undefined;
-    const push = (): void => {
-      timer = undefined;
-      // A reader that does not keep up gets the newest view later.
-      if (response.writableNeedDrain) return;
-      const mode =
-        control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
-      response.write(`data: ${this.#json({ ...pageState(this.#options, query), mode })}\n\n`);
-    };
-    const unsubscribe = feed.listen((key) => {
-      if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);
-    }, pageState(this.#options, query).group);
-    request.on('close', () => {
-      unsubscribe();
-      clearTimeout(timer);
-    });
-    push();
+    const state = pageState(this.#options, query);
+    if (state.group !== undefined) feed.noteViewer(state.group);
+    const mode =
+      control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
+    response
+      .writeHead(200, { ...safeHeaders, 'content-type': 'text/event-stream; charset=utf-8' })
+      .end(`data: ${this.#json({ ...state, mode })}\nretry: ${refreshMs}\n\n`);
   }
 
   async #onPost(request: IncomingMessage, response: ServerResponse, action: string): Promise<Reply> {
@@ -174,10 +180,14 @@ async function runAction(
         409,
         `The primary of ${key} has stopped working, so this would be a failover, which may lose writes. Nothing was requested.`,
       );
-    await requests.switchover(key, String(to ?? ''));
-  } else if (action === 'pause') await requests.pause(key, paused === true);
-  else return refusal(404, 'Unknown action.');
-  return accepted;
+    return outcomeOf(await requests.switchover(key, String(to ?? '')));
+  }
+  if (action === 'pause') return outcomeOf(await requests.pause(key, paused === true));
+  return refusal(404, 'Unknown action.');
+}
+
+async function outcomeOf(request: StoredRequest): Promise<Reply> {
+  return { status: 200, body: { ok: true, ...(await request.outcome()) } };
 }
 
 async function sendFile(response: ServerResponse, name: string): Promise<void> {

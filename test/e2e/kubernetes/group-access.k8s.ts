@@ -20,20 +20,15 @@ after(() => server.stop());
 
 groupAccessSuite(inCluster(() => server));
 
-/** Reads the web UI's event stream until it shows this primary. */
+/** Asks for the web UI's state, as a browser does, until it shows this primary. */
 async function untilShown(replica: ClusterController, group: string, primary: string): Promise<void> {
-  const { body } = await fetch(`http://127.0.0.1:${await replica.httpPort()}/events?group=${group}`, {
-    signal: AbortSignal.timeout(60_000),
-  });
-  let text = '';
-  for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-    text += chunk;
-    const { view } = JSON.parse(text.split('\n\n').at(-2)?.slice('data: '.length) ?? '{}') as {
-      view?: PageView;
-    };
-    if (view?.nodes.find(({ isPrimary }) => isPrimary)?.name === primary) return;
-  }
-  assert.fail(`the stream ended: ${text}`);
+  const url = `http://127.0.0.1:${await replica.httpPort()}/events?group=${group}`;
+  const isShown = async (): Promise<boolean> => {
+    const [line = ''] = (await (await fetch(url)).text()).split('\n');
+    const { view } = JSON.parse(line.slice('data: '.length)) as { view?: PageView };
+    return view?.nodes.find(({ isPrimary }) => isPrimary)?.name === primary;
+  };
+  await until(`the web UI to show ${primary} as primary`, isShown, { everyMs: 200 });
 }
 
 test('two replicas serve operators', async (t) => {

@@ -8,13 +8,13 @@ import { operatorCommand } from '../../../../reconcilers/facts/operator-command.
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { firstResult, isServing, programsOn, untilTrue } from '../../operations/follow-status.ts';
+import { longWindowWait, moveStep } from '../../operations/move-verdict.ts';
 import { absenceNote, whyPending } from '../../operations/who-acts.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
 import type { ForceFlag, WaitFlags } from '../program-frame.ts';
-import { longWindowWait, moveStep } from '../switchover/move-verdict.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface DrainOptions extends WaitFlags, ForceFlag {

@@ -18,13 +18,13 @@ import {
   whyInactive,
   whyRefused,
 } from '../../operations/move-request.ts';
+import { longWindowWait, type MoveVerdict, moveStep, moveVerdict } from '../../operations/move-verdict.ts';
 import { knowsLessThanController, probeBeforeChange, reliableProbe } from '../../operations/probe.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome.ts';
 import type { ForceFlag, TimeoutFlags } from '../program-frame.ts';
 import { warnOfSyncAndEdit } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
-import { longWindowWait, type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
 
 /** What is known about a change of primary before it is requested. */
 interface CheckedMove {

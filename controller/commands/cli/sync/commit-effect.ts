@@ -5,8 +5,8 @@ import type { ReportedFinding } from '../../../../crd/status/finding-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
+import { longWindowWait, moveVerdict } from '../../operations/move-verdict.ts';
 import { type CommandOutcome, done, failed, refused } from '../outcome.ts';
-import { longWindowWait, moveVerdict } from '../switchover/move-verdict.ts';
 
 /** The outcome as far as the primary is concerned, or undefined while it moves. */
 export function primaryEffect(status: Status, group: FailoverGroup): CommandOutcome | undefined {

@@ -9,12 +9,12 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { listDocuments, usingGroup } from '../../access/open-group.ts';
 import { missingGroup, type SyncResult, syncFinding } from '../../git/source-findings.ts';
 import { followStatus } from '../../operations/follow-status.ts';
+import { moveStep } from '../../operations/move-verdict.ts';
 import { askController } from '../../operations/tasks/ask-controller.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome.ts';
 import type { TimeoutFlags } from '../program-frame.ts';
-import { moveStep } from '../switchover/move-verdict.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgramWatch, primaryEffect } from './commit-effect.ts';
 

@@ -1,41 +1,59 @@
 import { el, words } from './element.js';
+import { track } from './outcome.js';
 
 const dialog = () => document.getElementById('ask');
 let drawn = '';
 const verbs = { switchover: 'Switch', failover: 'Fail' };
 
+const timeoutMs = 30_000;
+const noAnswer = { ok: false, message: 'The controller did not answer.' };
+
+/** Resolves with the controller's answer, or undefined without one. A proxy's error page is none. */
 async function ask(what, body) {
-  const response = await fetch(`/ask/${what}`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  }).catch(() => undefined);
-  if (response === undefined) return { ok: false, message: 'The controller is unreachable.' };
-  return response.json();
+  try {
+    const response = await fetch(`/ask/${what}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+      signal: AbortSignal.timeout(timeoutMs),
+    });
+    const answer = await response.json();
+    return typeof answer.ok === 'boolean' ? answer : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 const close = () => dialog().close();
 const cancel = () => el('button', { type: 'button', click: close }, 'Cancel');
 
-/** A form in the dialog; it closes when the request was taken, and says why when it was not. */
-function open(title, content, { button, isReady = () => true, send }) {
-  const refusal = el('p', { class: 'refusal', role: 'alert' });
+function present(title, ...content) {
+  dialog().replaceChildren(el('h2', { id: 'asked' }, title), ...content);
+  dialog().setAttribute('aria-labelledby', 'asked');
+  // Opening it anew moves the focus to the new content.
+  close();
+  dialog().showModal();
+}
+
+function form(content, { button, isReady = () => true, send }) {
   const go = el('button', { class: 'main', type: 'submit', disabled: !isReady() }, button);
-  const submit = async (event) => {
+  const submit = (event) => {
     event.preventDefault();
-    go.disabled = true;
-    const { ok, message = 'The request was refused.' } = await send();
-    if (ok) close();
-    else refusal.textContent = message;
-    go.disabled = !isReady();
+    send();
   };
   const input = () => {
     go.disabled = !isReady();
   };
-  const form = el('form', { submit, input }, ...content, refusal, el('div', { class: 'row' }, cancel(), go));
-  dialog().replaceChildren(el('h2', { id: 'asked' }, title), form);
-  dialog().setAttribute('aria-labelledby', 'asked');
-  dialog().showModal();
+  return el('form', { submit, input }, ...content, el('div', { class: 'row' }, cancel(), go));
+}
+
+/** Asks before a request. The dialog closes when it is sent, since it can no longer be cancelled then. */
+function confirmRequest(title, content, { request, ...options }) {
+  const send = () => {
+    close();
+    void track(title, request());
+  };
+  present(title, form(content, { ...options, send }));
 }
 
 function logIn() {
@@ -45,46 +63,57 @@ function logIn() {
     autocomplete: 'current-password',
     required: true,
   });
-  open('Log in', [el('label', { for: 'token' }, 'Token (--http-token-from)'), token], {
-    button: 'Log in',
-    send: async () => {
-      const answer = await ask('login', { token: token.value });
-      // The next view says that this page may ask.
-      if (answer.ok) location.reload();
-      return answer;
-    },
-  });
+  const note = el('p', { class: 'refusal', role: 'alert' });
+  const send = async () => {
+    note.textContent = 'Waiting for the controller …';
+    const { ok, message } = (await ask('login', { token: token.value })) ?? noAnswer;
+    if (!ok) note.textContent = message;
+    else if (note.isConnected) close();
+  };
+  const label = el('label', { for: 'token' }, 'Token (--http-token-from)');
+  present('Log in', form([label, token, note], { button: 'Log in', send }));
+}
+
+async function logOut() {
+  if ((await ask('logout', {})) === undefined) await track('Log out', noAnswer);
 }
 
 async function switchOver(group, to) {
-  const plan = await ask('plan', { group, to });
+  const waiting = el('p', {}, 'Waiting for the controller …');
+  present(`Checking whether ${to} can take over ${group}`, waiting, el('div', { class: 'row' }, cancel()));
+  const plan = (await ask('plan', { group, to })) ?? noAnswer;
+  // The operator has cancelled, or gone on to something else.
+  if (!dialog().open || !waiting.isConnected) return;
   if (!plan.ok) {
     const why = plan.words === undefined ? [plan.message] : words(plan.words);
-    dialog().replaceChildren(
-      el('h2', {}, `${to} cannot take over ${group} now`),
+    present(
+      `${to} cannot take over ${group} now`,
       el('p', {}, ...why),
       el('div', { class: 'row' }, cancel()),
     );
-    dialog().showModal();
     return;
   }
   const name = el('input', { id: 'name', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
   const { kind, costs } = plan;
   const label = el('label', { for: 'name' }, `To confirm, type the name of the node: ${to}`);
-  open(`${verbs[kind]} ${group} over to ${to}`, [...costs.map((cost) => el('p', {}, cost)), label, name], {
-    button: `${verbs[kind]} over to ${to}`,
-    isReady: () => name.value.trim() === to,
-    send: () => ask('switchover', { group, to, kind, confirm: name.value.trim() }),
-  });
+  confirmRequest(
+    `${verbs[kind]} ${group} over to ${to}`,
+    [...costs.map((cost) => el('p', {}, cost)), label, name],
+    {
+      button: `${verbs[kind]} over to ${to}`,
+      isReady: () => name.value.trim() === to,
+      request: () => ask('switchover', { group, to, kind, confirm: name.value.trim() }),
+    },
+  );
 }
 
 function pause(group, isPaused) {
   const text = isPaused
     ? 'Redis and the programs keep running. Until you resume the group, the controller repairs nothing, and does not fail over if the primary dies.'
     : 'The controller manages the group again. It carries out any failover, switchover or repair that is due.';
-  open(`${isPaused ? 'Pause' : 'Resume'} ${group}`, [el('p', {}, text)], {
+  confirmRequest(`${isPaused ? 'Pause' : 'Resume'} ${group}`, [el('p', {}, text)], {
     button: isPaused ? 'Pause' : 'Resume',
-    send: () => ask('pause', { group, paused: isPaused }),
+    request: () => ask('pause', { group, paused: isPaused }),
   });
 }
 
@@ -108,10 +137,6 @@ export function control(place, { view, mode }) {
       ),
     ),
     el('button', { type: 'button', click: () => pause(group, !isPaused) }, isPaused ? 'Resume …' : 'Pause …'),
-    el(
-      'button',
-      { type: 'button', click: () => void ask('logout', {}).then(() => location.reload()) },
-      'Log out',
-    ),
+    el('button', { type: 'button', click: () => void logOut() }, 'Log out'),
   );
 }

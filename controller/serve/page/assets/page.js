@@ -96,17 +96,20 @@ function speak(headlines) {
   at('spoken').textContent = text;
 }
 
-function show({ group, view, absence, rows, hasOtherGroups, mode }) {
-  at('all').hidden = !hasOtherGroups;
-  draw('overview', rows, (all) => all.map(overviewRow));
-  const headlines = view?.headlines ?? [rows ? summary(rows) : { level: 'warn', words: [{ text: absence }] }];
-  const [worst] = headlines;
-  document.title = `${worst.level === 'good' ? '' : '⚠ '}${group ?? 'Understudy'}`;
-  at('group').textContent = group ?? 'Understudy';
+function showHeadlines(headlines) {
+  document.title = `${headlines[0].level === 'good' ? '' : '⚠ '}${at('group').textContent}`;
   speak(headlines);
   draw('headline', headlines, (all) =>
     all.map(({ level, words: parts }) => el('p', { class: `headline ${level}` }, ...words(parts))),
   );
+}
+
+function show({ group, view, absence, rows, hasOtherGroups, mode }) {
+  at('all').hidden = !hasOtherGroups;
+  draw('overview', rows, (all) => all.map(overviewRow));
+  const headlines = view?.headlines ?? [rows ? summary(rows) : { level: 'warn', words: [{ text: absence }] }];
+  at('group').textContent = group ?? 'Understudy';
+  showHeadlines(headlines);
   draw('details', view?.details, (all) => [lines(all)]);
   draw('failover', view?.failover, ({ isReady, text }) => [
     el('p', { class: isReady ? 'good' : 'warn' }, text),
@@ -137,14 +140,20 @@ function show({ group, view, absence, rows, hasOtherGroups, mode }) {
 /** As everywhere else on the page: UTC. */
 const clock = (time) => `${new Date(time).toISOString().slice(11, 19)}Z`;
 
-/** When the last view came (ms), by this machine's clock. */
+/** The controller answers every second. After this long (s) without an answer, it counts as lost. */
+const lostSeconds = 5;
+/** When the last answer came (ms), by this machine's clock. */
 let heardAt;
-/** The same by the monotonic clock. */
-let heardTick = 0;
+/** When the last answer came, and when the last attempt to connect began (ms), by the monotonic clock. */
+let [heardTick, connectTick] = [0, 0];
 let source;
+let currentQuery;
+
+const secondsSince = (tick) => Math.round((performance.now() - tick) / 1000);
 
 function connect(query) {
   source?.close();
+  [currentQuery, connectTick] = [query, performance.now()];
   source = new EventSource(`/events?${new URLSearchParams(query)}`);
   source.onmessage = ({ data }) => {
     [heardAt, heardTick] = [Date.now(), performance.now()];
@@ -155,21 +164,23 @@ function connect(query) {
       connect({ group: state.group });
     } else if (query.overview === undefined && state.rows !== undefined) connect({ overview: '' });
     show(state);
-    tellAge();
+    checkConnection();
   };
 }
 
-/** Views come about every second. When none does, what is shown may be out of date. */
-function tellAge() {
-  const seconds = heardAt === undefined ? 0 : Math.round((performance.now() - heardTick) / 1000);
-  const isCut = source?.readyState !== EventSource.OPEN;
-  const isLost = heardAt !== undefined && seconds > (isCut ? 2 : 6);
+function checkConnection() {
+  // A browser gives up for good after an error page from a proxy, and waits for ever on a dead connection.
+  const isHung = secondsSince(Math.max(heardTick, connectTick)) > 2 * lostSeconds;
+  if (source.readyState === EventSource.CLOSED || isHung) connect(currentQuery);
+  const seconds = secondsSince(heardTick);
+  const isLost = seconds > lostSeconds;
   document.body.classList.toggle('stale', isLost);
   at('age').classList.toggle('lost', isLost);
-  if (heardAt === undefined) return;
-  at('age').textContent = isLost
-    ? `No connection to the controller for ${seconds} s. Last update: ${clock(heardAt)}.`
-    : `live, ${clock(heardAt)}`;
+  if (heardAt !== undefined) at('age').textContent = `${isLost ? 'Last update:' : 'live,'} ${clock(heardAt)}`;
+  if (!isLost) return;
+  const text = `No connection to the controller for ${seconds} s. If it has stopped, there is no failover. Anything below may be out of date.`;
+  showHeadlines([{ level: 'bad', words: [{ text }] }]);
+  document.title = `⚠ No connection: ${at('group').textContent}`;
 }
 
 function groupInAddress() {
@@ -189,6 +200,6 @@ function navigate() {
   connect(group === '' ? {} : { group });
 }
 
-setInterval(tellAge, 1000);
+setInterval(checkConnection, 1000);
 addEventListener('hashchange', navigate);
 navigate();

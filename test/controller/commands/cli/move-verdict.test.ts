@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { moveVerdict } from '../../../../controller/commands/cli/switchover/move-verdict.ts';
+import { moveVerdict } from '../../../../controller/commands/operations/move-verdict.ts';
 import type { Condition, Status, Transition, TransitionRecord } from '../../../../crd/status.ts';
 
 const before: Status = { observedGeneration: 3, epoch: 7, currentPrimary: 'a', lastRequestedPrimary: 'a' };

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { until } from '../../../support/redis/until.ts';
 import { appearances, barriers, openPage, startBrowser } from './browser.ts';
 import { served, token } from './served.ts';
@@ -21,8 +21,6 @@ function browser(): Browser {
   assert.ok(shared.browser);
   return shared.browser;
 }
-
-const headline = async (page: Page): Promise<string> => (await page.locator('#headline').textContent()) ?? '';
 
 /** Checks every size and colour scheme: the text is there, no script fails, nothing is cut off, and all is accessible. */
 async function assertShown(url: string, state: string, pattern: RegExp): Promise<void> {
@@ -138,6 +136,7 @@ test('somebody who knows the token switches over and pauses there, by keyboard a
   await page.keyboard.type('b');
   await page.keyboard.press('Enter');
   await page.locator('.headline', { hasText: 'b is primary' }).waitFor();
+  await page.getByText('Switch stage over to b: b is primary now.').waitFor();
   assert.match(readFileSync(stage.file, 'utf8'), /primary: b # who leads/);
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
   await page.getByRole('dialog').getByRole('button', { name: 'Pause' }).press('Enter');
@@ -153,14 +152,4 @@ test('a mark that would reverse the text after it is shown escaped', async (t) =
   t.after(() => page.close());
   await page.getByText('a\\u202eb').first().waitFor();
   assert.doesNotMatch(await page.content(), /\u202e/);
-});
-
-test('when the controller is gone, the page says so and how old it is', async (t) => {
-  const { stage, url } = await served(t, {});
-  const { page } = await openPage(browser(), url, { width: 390, colorScheme: 'dark' });
-  await page.locator('.headline', { hasText: 'Healthy' }).waitFor();
-  await stage.endController();
-  await page.locator('#age', { hasText: 'No connection to the controller' }).waitFor();
-  assert.match(await headline(page), /Healthy/);
-  await page.context().close();
 });

@@ -1,13 +1,13 @@
-import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
-import type { Status, TransitionRecord } from '../../../../crd/status.ts';
-import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
-import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
-import { windowOpensAt } from '../../../../reconcilers/facts/time/window-opening.ts';
-import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
-import { hasMoved, Reason } from '../../../../reconcilers/reasons.ts';
-import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
-import { lacksWrites } from '../../../../reconcilers/report/downtime/faults.ts';
-import { waitsForPerson } from '../../../../reconcilers/transition/failed-attempt.ts';
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
+import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { windowOpensAt } from '../../../reconcilers/facts/time/window-opening.ts';
+import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
+import { hasMoved, Reason } from '../../../reconcilers/reasons.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
+import { lacksWrites } from '../../../reconcilers/report/downtime/faults.ts';
+import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 
 export type MoveVerdict =
   | { readonly kind: 'done'; readonly record?: TransitionRecord }
