@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
@@ -70,11 +71,12 @@ const safeHeaders = {
 /** The interval (ms) between updates to a browser. */
 const refreshMs = 1_000;
 const maxBodyLength = 10_000;
-const cookieName = 'understudy';
 
 /** Serves the web UI: its files, its event stream and its actions. */
 export class PageServer {
   readonly #options: PageOptions;
+  /** A browser shares cookies among the ports of a host, so each process needs a name of its own. */
+  readonly #cookieName = `understudy-${randomBytes(6).toString('hex')}`;
 
   constructor(options: PageOptions) {
     this.#options = options;
@@ -86,7 +88,7 @@ export class PageServer {
     const file = url.pathname === '/' ? 'index.html' : files.find((name) => url.pathname === `/${name}`);
     if (request.method === 'GET' && file !== undefined) await sendFile(response, file);
     else if (request.method === 'GET' && url.pathname === '/events')
-      this.#sendState(request, response, url.searchParams);
+      await this.#sendState(request, response, url.searchParams);
     else if (request.method === 'POST' && url.pathname.startsWith('/ask/')) {
       const { status, body } = await this.#onPost(request, response, url.pathname.slice('/ask/'.length));
       response
@@ -106,15 +108,25 @@ export class PageServer {
    * Sends the state as one server-sent event, after which the browser asks again. A stream that stayed open would
    * use up one of the six connections that a browser shares among all its tabs.
    */
-  #sendState(request: IncomingMessage, response: ServerResponse, query: URLSearchParams): void {
-    const { feed, control } = this.#options;
+  async #sendState(
+    request: IncomingMessage,
+    response: ServerResponse,
+    query: URLSearchParams,
+  ): Promise<void> {
+    const mode = await this.#modeOf(request);
     const state = pageState(this.#options, query);
-    if (state.group !== undefined) feed.noteViewer(state.group);
-    const mode =
-      control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
+    if (state.group !== undefined) this.#options.feed.noteViewer(state.group);
     response
       .writeHead(200, { ...safeHeaders, 'content-type': 'text/event-stream; charset=utf-8' })
       .end(`data: ${this.#json({ ...state, mode })}\nretry: ${refreshMs}\n\n`);
+  }
+
+  async #modeOf(request: IncomingMessage): Promise<'readOnly' | 'in' | 'out'> {
+    const { control } = this.#options;
+    if (control === undefined) return 'readOnly';
+    // An unreadable token must not hide the state. The next login reports it.
+    const isIn = await control.sessions.isAuthorized(cookieOf(request, this.#cookieName)).catch(() => false);
+    return isIn ? 'in' : 'out';
   }
 
   async #onPost(request: IncomingMessage, response: ServerResponse, action: string): Promise<Reply> {
@@ -128,19 +140,19 @@ export class PageServer {
     if (!isSameOriginJson(request)) return refusal(403, 'Cross-origin requests are not allowed.');
     const body = await bodyOf(request);
     if (body === undefined) return refusal(400, 'The request is malformed.');
-    const id = cookieOf(request);
+    const id = cookieOf(request, this.#cookieName);
     const { sessions, requests } = control;
     try {
       if (action === 'login') {
         const from = request.socket.remoteAddress ?? '';
         return this.#login(response, await sessions.open(String(body.token ?? ''), from));
       }
-      if (!(await sessions.isAuthorized(id)))
-        return refusal(401, 'You are not logged in, or your session has expired.');
       if (action === 'logout') {
         sessions.close(id);
         return accepted;
       }
+      if (!(await sessions.isAuthorized(id)))
+        return refusal(401, 'You are not logged in, or your session has expired.');
       return await runAction(requests, action, body);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return refusal(409, cause.message);
@@ -154,7 +166,7 @@ export class PageServer {
     const secure = this.#options.isSecure ? '; Secure' : '';
     response.setHeader(
       'set-cookie',
-      `${cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
+      `${this.#cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
     );
     return accepted;
   }
@@ -195,7 +207,7 @@ async function sendFile(response: ServerResponse, name: string): Promise<void> {
   response.writeHead(200, { ...safeHeaders, 'content-type': types[extname(name)] ?? 'text/plain' }).end(text);
 }
 
-function cookieOf({ headers }: IncomingMessage): string | undefined {
+function cookieOf({ headers }: IncomingMessage, cookieName: string): string | undefined {
   const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim().split('='));
   return pairs.find(([name]) => name === cookieName)?.[1];
 }

@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const sessionMs = 12 * 3_600_000;
-/** Rate limit: this many login attempts per address within `rateWindowMs`. */
+/** Rate limit: this many failed logins per address within `rateWindowMs`. */
 const maxAttempts = 10;
 const rateWindowMs = 60_000;
 
@@ -24,9 +24,11 @@ export class Sessions {
     this.#attempts = this.#attempts.filter(({ at }) => now - at < rateWindowMs);
     if (this.#attempts.filter((one) => one.from === from).length >= maxAttempts) return 'tooMany';
     // Counted before the token is read: attempts may be concurrent.
-    this.#attempts = [...this.#attempts, { at: now, from }];
+    const attempt = { at: now, from };
+    this.#attempts = [...this.#attempts, attempt];
     const expected = digest(await this.#token());
     if (!timingSafeEqual(digest(token.trim()), expected)) return 'wrong';
+    this.#attempts = this.#attempts.filter((one) => one !== attempt);
     const id = randomBytes(32).toString('base64url');
     for (const [known, { until }] of this.#sessions) if (until < now) this.#sessions.delete(known);
     this.#sessions.set(id, { until: now + sessionMs, token: expected });

@@ -112,3 +112,17 @@ test('behind a reverse proxy', async (t) => {
     }
   });
 });
+
+test('a login outlasts one at another controller on its host, and ends when the token changes', async (t) => {
+  const [one, other] = await Promise.all([served(t, {}), served(t, {})]);
+  const page = await loggedIn(t, one.url);
+  await page.goto(other.url);
+  await logIn(page);
+  await page.goto(one.url);
+  await page.getByRole('button', { name: 'Log out' }).waitFor();
+
+  one.stage.writeFile('token', 'another token, just as secret');
+  await logIn(page, 'another token, just as secret');
+  await page.getByRole('button', { name: 'Log out' }).click();
+  await page.getByRole('button', { name: 'Log in to' }).waitFor();
+});
