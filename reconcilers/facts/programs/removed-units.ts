@@ -6,8 +6,7 @@ import type { Status } from '../../../crd/status.ts';
 /** The states in status of a unit that is down, or that the controller was never allowed to stop. */
 const idleStates: readonly string[] = ['stopped', 'failed', 'unknownUnit', 'unmanaged'];
 
-const isRemovedUnit = (unit: UnitSpec & { readonly isRemoved?: true }): boolean =>
-  unit.isRemoved === true;
+const isRemovedUnit = (unit: UnitSpec & { readonly isRemoved?: true }): boolean => unit.isRemoved === true;
 
 export const removedUnits = ({ units }: FailoverGroupSpec): string[] =>
   units.filter(isRemovedUnit).map(({ name }) => name);
