@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { mock, test } from 'node:test';
+import { test } from 'node:test';
 import type { Answer } from '../../../../controller/adapters/redis/answers.ts';
 import { ServerProbe } from '../../../../controller/adapters/redis/probe/server-probe.ts';
-
-// The list of all settings is read by the clock, and these tests count commands.
-mock.method(performance, 'now', () => 0);
 
 const info = `redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:${'a'.repeat(40)}\r\nloading:0\r\nrole:master\r\nmaster_replid:${'b'.repeat(40)}\r\nmaster_repl_offset:5\r\n`;
 const config: Readonly<Record<string, string>> = { 'replica-priority': '90', maxmemory: '0', save: '' };
@@ -85,7 +82,9 @@ test('a flag that Redis adds when it loads a user from a file is no difference',
   assert.notDeepEqual(withRules('on skip-sanitize-payload +get'), withRules('on +get'));
 });
 
-test('a server that does not let its users be seen is no fault, and is not asked again for an hour of looks', () => {
+test('a server that does not let its users be seen is no fault, and is not asked again for an hour of looks', (t) => {
+  // The list of all settings is read by the clock.
+  t.mock.method(performance, 'now', () => 0);
   const probe = new ServerProbe([]);
   const seen = view(probe, refusingUsers);
   assert.ok(seen.state === 'answers');
