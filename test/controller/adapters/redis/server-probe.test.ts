@@ -34,7 +34,8 @@ test('both ways to ask give one and the same view, without settings that the ser
   );
 });
 
-test('a server before 7.0 is asked for one name at a time', () => {
+test('a server before 7.0 is asked for one name at a time', (t) => {
+  t.mock.method(performance, 'now', () => 0);
   const old = (command: readonly (string | number)[]): Answer =>
     command[0] === 'info' ? { value: info.replace('7.0.15', '6.2.14') } : answerTo(command);
   const probe = new ServerProbe(['maxmemory']);
