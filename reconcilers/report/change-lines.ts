@@ -14,6 +14,7 @@ import { programsOf } from '../facts/programs/rolling-out.ts';
 import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
+import { mayLackWrites } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { phaseOf } from './downtime/phase.ts';
@@ -351,9 +352,9 @@ const wideWindowSeconds = 60;
 
 /** Says which writes of a failover may be missing. undefined: none can be, or the record does not tell. */
 function missingText(record: TransitionRecord): string | undefined {
-  const { kind, lostBytes, lostBytesExact, lostBytesKnown, unreplicatedSeconds, lossWindow } = record;
+  if (!mayLackWrites(record)) return undefined;
+  const { lostBytes, lostBytesExact, lostBytesKnown, unreplicatedSeconds, lossWindow } = record;
   const hasUncounted = lostBytesExact !== true && unreplicatedSeconds !== 0;
-  if (kind !== 'Failover' || (lostBytes === 0 && !hasUncounted)) return undefined;
   const last = unreplicatedSeconds === undefined ? 'last writes' : `last ${unreplicatedSeconds} s of writes`;
   if (lossWindow === undefined)
     return hasUncounted && lostBytesKnown && lostBytes !== undefined

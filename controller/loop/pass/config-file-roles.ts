@@ -125,5 +125,7 @@ async function admittingFiles(
   const declared = (await (shared ?? host?.roleAtStart?.(file)))?.declared;
   if (declared === undefined) return undefined;
   const users = declared.filter(({ name }) => name.startsWith(guardUserPrefix));
+  // A list that does not say whether the guard users are enabled proves nothing.
+  if (users.length > 0 && users.every(({ kind }) => kind === 'user')) return 'unreadable';
   return [...new Set(users.filter(({ kind }) => kind === 'enabled').map(({ place }) => place))];
 }

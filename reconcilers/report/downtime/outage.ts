@@ -30,7 +30,7 @@ import {
 } from './faults.ts';
 import { phaseOf } from './phase.ts';
 import { withRecovery } from './recovery.ts';
-import { withLastWorking, withWorkingAgain } from './sightings.ts';
+import { withLastWorking, withNeededSightings, withWorkingAgain } from './sightings.ts';
 import { primaryRun, unseenStop } from './unseen-stops.ts';
 
 /**
@@ -53,7 +53,7 @@ export function withOutage(pass: Pass): Status {
   // A write stop after that change may belong to a next one, so copy it only once no outage or change is open.
   if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
     return status;
-  const record = { ...last, outage };
+  const record = { ...last, outage: withNeededSightings(outage) };
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 

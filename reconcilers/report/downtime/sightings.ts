@@ -61,3 +61,10 @@ export function withWorkingAgain({ verdict, now, wall }: Pass, outage: Outage): 
     groupSeen: updated(outage.groupSeen, outage.endTime),
   });
 }
+
+/** Keeps the history short: only what stopped, and was not watched throughout, needs an upper bound. */
+export const withNeededSightings = (outage: Outage): Outage =>
+  withFields(outage, {
+    writesSeen: outage.atLeast && outage.writesStopTime !== undefined ? outage.writesSeen : undefined,
+    groupSeen: outage.atLeast ? outage.groupSeen : undefined,
+  });

@@ -60,7 +60,8 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   assert.match(reported(group), /The programs were down for \d\d s, until their first heartbeat/);
   const { lastTransition, outage } = group.status;
   assert.ok(lastTransition);
-  assert.deepEqual(lastTransition.outage, outage);
+  const { writesSeen: _writes, groupSeen: _group, ...watched } = outage ?? assert.fail();
+  assert.deepEqual(lastTransition.outage, watched);
   assert.deepEqual(
     describeChange(lastTransition).timeline.map(({ name }) => name),
     ['detected', 'promoted', 'programs started', 'first heartbeat'],
