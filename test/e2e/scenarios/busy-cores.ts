@@ -5,7 +5,8 @@ const spin = 'while echo; do i=0; while [ $i -lt 100000 ]; do i=$((i + 1)); done
 
 /** Adds `count` to the load of this machine, and so to that of every lab host, while `work` runs. */
 export async function underLoad(count: number, work: () => Promise<unknown>): Promise<void> {
-  const spinners = Array.from({ length: count }, () => spawn('sh', ['-c', spin]));
+  // Linux may share the CPU between sessions first, so each gets its own. Otherwise all would count as one.
+  const spinners = Array.from({ length: count }, () => spawn('sh', ['-c', spin], { detached: true }));
   try {
     await work();
   } finally {
