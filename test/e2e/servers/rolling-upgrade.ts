@@ -7,9 +7,7 @@ import { RealGroup } from './real-group.ts';
 /** The redis-server that replaces the one on PATH. main.ts sets it. */
 const newer = process.env.UNDERSTUDY_UPGRADE_TO ?? assert.fail('run this file with: .ci/suite servers');
 
-async function upgrade(group: RealGroup, node: RedisServer): Promise<void> {
-  // Redis refuses to stop while it writes its first AOF.
-  await group.until('the AOF rewrite', async () => (await node.info('aof_rewrite_in_progress')) === '0');
+async function upgrade(node: RedisServer): Promise<void> {
   await node.kill('SIGTERM');
   await node.start([], newer);
 }
@@ -26,7 +24,7 @@ async function halfUpgraded(
 ): Promise<RealGroup> {
   const group = await RealGroup.start(t, options);
   await group.a.fill(100);
-  await upgrade(group, group.b);
+  await upgrade(group.b);
   await untilProtected(group, group.b);
   await switchOver(group, group.b);
   await group.untilReady();
@@ -61,7 +59,7 @@ for (const [persistence, hasWatchdog] of [
     await writer.start(a, [b]);
     await writesOn(a);
 
-    await upgrade(group, b);
+    await upgrade(b);
     await untilProtected(group, b);
     assert.equal((await group.status()).repairs, undefined);
 
@@ -74,7 +72,7 @@ for (const [persistence, hasWatchdog] of [
       });
     await writesOn(b);
     await group.until('a rejected write', async () => (await a.info('unexpected_error_replies')) !== '0');
-    await upgrade(group, a);
+    await upgrade(a);
     if (!hasWatchdog) group.startController();
     await untilProtected(group, a);
 

@@ -32,6 +32,16 @@ test('a killed server comes back on its port with what CONFIG REWRITE saved', as
   assert.equal(((await after.config('GET', 'maxmemory')) as string[])[1], '123456789');
 });
 
+test('a clean stop during the first AOF, which Redis refuses, ends the server once that is written', async (t) => {
+  const server = await RedisServer.start({ settings: { 'rdb-key-save-delay': '300000' } });
+  t.after(() => server.stop());
+  await server.call('SET', 'key', 1);
+  await server.call('CONFIG', 'SET', 'appendonly', 'yes');
+  await server.kill('SIGTERM');
+  assert.equal(server.pid, undefined);
+  assert.match(server.log, /AOF rewrite finished successfully/);
+});
+
 test('without snapshots a killed server forgets; with an append-only file it remembers', async (t) => {
   for (const [appendonly, expected] of [
     [false, null],

@@ -41,6 +41,8 @@ export interface RedisServerOptions {
   readonly mode?: 'sentinel' | 'no config file';
 }
 
+const exitTimeoutMs = 120_000;
+
 /** A real redis-server on loopback. Its port, folder and config file survive its restarts. */
 export class RedisServer {
   readonly host: string;
@@ -161,7 +163,16 @@ export class RedisServer {
     if (child === undefined) return;
     this.onKill?.();
     child.kill(signal);
-    if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await once(child, 'exit');
+    if (signal === 'SIGSTOP' || signal === 'SIGCONT') return;
+    // Redis refuses a stop while it writes its first AOF, and forgets the request.
+    const repetition = setInterval(() => child.kill(signal), 250);
+    try {
+      await once(child, 'exit', { signal: AbortSignal.timeout(exitTimeoutMs) });
+    } catch (cause) {
+      throw new Error(`${this.name} did not exit after ${signal}:\n${this.#logTail()}`, { cause });
+    } finally {
+      clearInterval(repetition);
+    }
   }
 
   /** Closes the connections, kills the process and removes its folder. */
@@ -231,9 +242,13 @@ export class RedisServer {
 
   #connect(signal?: AbortSignal): Promise<Redis> {
     return connectAdmin(this.address, signal && { signal }).catch((cause: unknown) => {
-      const tail = this.log.split('\n').slice(-20).join('\n');
-      throw new Error(`${this.name} ${signal?.aborted ? 'exited' : 'is unreachable'}:\n${tail}`, { cause });
+      const fate = signal?.aborted ? 'exited' : 'is unreachable';
+      throw new Error(`${this.name} ${fate}:\n${this.#logTail()}`, { cause });
     });
+  }
+
+  #logTail(): string {
+    return this.log.split('\n').slice(-20).join('\n');
   }
 }
 

@@ -36,7 +36,10 @@ await new Command('tiers')
     if (files.length === 0) command.error(`${tier} has no test files`);
     // Tests on real servers wait much of the time. Simulated ones each keep a core busy.
     const concurrency = availableParallelism() + (tier === 'test' || flags.part === 'real' ? 1 : 0);
+    // A quick test that hangs must fail by its name, long before CI is cut off. Simulated ones may wait for idle CPU time.
+    const isQuick = tier === 'test' || (flags.pace === 'quick' && flags.part !== 'simulated');
+    const limits = [`--test-concurrency=${concurrency}`, ...(isQuick ? ['--test-timeout=300000'] : [])];
     if (flags.list === true) process.stdout.write(`${files.join('\n')}\n`);
-    else process.exitCode = await runFiles(files, [`--test-concurrency=${concurrency}`, ...options]);
+    else process.exitCode = await runFiles(files, [...limits, ...options]);
   })
   .parseAsync();
