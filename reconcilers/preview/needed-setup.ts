@@ -1,28 +1,27 @@
 /** Tells which edits of the spec reach the nodes only through `setup`, since only root may change what they allow. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { installedAddress, isAddressUnit } from '../../crd/spec/address-spec.ts';
+import { redisUnitOf } from '../../crd/spec/node-spec.ts';
 import { printed } from '../facts/advice.ts';
 import { isSame } from '../facts/is-same.ts';
 import { operatorCommand, setupOf, type Target } from '../facts/operator-command.ts';
 import { firstFew } from '../facts/outside-text.ts';
 
 /** What the installation on a node depends on, by the name that a message gives it. */
-function installedParts({
-  units,
-  nodes,
-  address,
-  redis,
-  switchover,
-}: FailoverGroupSpec): Map<string, unknown> {
+function installedParts(spec: FailoverGroupSpec): Map<string, unknown> {
+  const { units, nodes, address, switchover } = spec;
   const programs = units.filter(({ name }) => !isAddressUnit(name));
   return new Map<string, unknown>([
     ...programs.map(({ name, standby, check, sameFiles = [], heartbeat }): [string, unknown] => [
       name,
       [standby === 'Warm', check, sameFiles, heartbeat?.file?.path ?? heartbeat?.http?.url],
     ]),
-    ...nodes.map(({ name, ssh }): [string, unknown] => [`the node ${name}`, ssh]),
+    // With a virtual IP, each node knows the addresses of the others.
+    ...nodes.map(({ name, ssh, redis }): [string, unknown] => [
+      `the node ${name}`,
+      [ssh, redisUnitOf(spec, name), address && redis.host],
+    ]),
     ['the virtual IP', installedAddress(address)],
-    ['spec.redis.unit', redis.unit],
     ['spec.switchover.shutdownHoldSeconds', switchover.shutdownHoldSeconds],
   ]);
 }
