@@ -34,10 +34,10 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Check that the tag is the package's version
@@ -50,15 +50,15 @@ jobs:
       - run: npm run release -- --image "$IMAGE" && ls dist/*.oci.tar
       - name: Run lintian on Debian 12
         run: docker run --rm -v "$PWD/dist:/dist:ro" debian:12 sh -ec 'apt-get update -qq; apt-get install -y -qq lintian; lintian --fail-on error /dist/*.deb'
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
       - run: docker buildx build --platform linux/amd64,linux/arm64 --sbom=true --tag "$IMAGE:$VERSION" --push .
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       # test/support/chart-registry.ts runs this step against a registry on loopback.
       - name: Push the charts
         run: |
