@@ -23,8 +23,8 @@ test('every page quotes a headline figure as its own row of docs/performance.md 
 
 /** The figures that no record covers: the passage of a guide, and that of docs/performance.md. */
 const unrecorded = [
-  ['| Containers | Writes # after a kill', 'Writes stop for #, and with Sentinel'],
-  ['| Pods | Writes #, or about', "| The primary's node loses power | # |"],
+  ['| Containers | Writes stop for # after `docker kill`', 'Writes stop for #, and with Sentinel'],
+  ['| Pods | Writes stop for #, or about', "| The primary's node loses power | # |"],
 ] as const;
 
 test('every other measured time in the guides to failures is that of its row in docs/performance.md', () => {

@@ -102,7 +102,7 @@ export const passages = {
     ['| Its Redis crashes | Hosts | #; writes # |', crash.programs, crash.writes],
     ['| Its machine loses power | Third machine | #,', underLease],
     ['| Third machine, with a power fence | # |', fenced.programs],
-    ['| Third machine, without programs | Writes #,', alone.required],
+    ['| Third machine, without programs | Writes stop for #,', alone.required],
   ],
   'docs/how-it-works.md': [
     ['| # | ct101 is primary and accepts writes', crash.writes],
