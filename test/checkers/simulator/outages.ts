@@ -22,6 +22,12 @@ export interface Witnesses {
   readonly hasHosts: boolean;
 }
 
+/** A frozen leader does not know that it was replaced, and probes nothing meanwhile. */
+function withoutReplacedLeaders(witnesses: Witnesses): Witnesses {
+  const awake = witnesses.leaders.filter((leader) => !witnesses.frozen.includes(leader));
+  return awake.length === 0 ? witnesses : { ...witnesses, leaders: awake };
+}
+
 /** How much sooner (ms) than it begins an outage may seem to have begun: probes are a second apart. */
 const seemsOlderMs = 2_000;
 
@@ -46,7 +52,7 @@ export class Outages {
 
   constructor(stage: Stage, witnesses: () => Witnesses, patienceMs: (ill: Ill) => number) {
     this.#stage = stage;
-    this.#witnesses = witnesses;
+    this.#witnesses = () => withoutReplacedLeaders(witnesses());
     this.#patienceMs = patienceMs;
     this.#settledAt = stage.now;
   }
