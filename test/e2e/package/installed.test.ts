@@ -41,7 +41,7 @@ before(async () => {
   await Promise.all([
     machine.run([...install('tarball'), tarball]),
     // MAKE=false stands for a machine without build tools, where ssh2 gets no native add-ons.
-    machine.run(['env', 'MAKE=false', ...install('git'), `git+file://${source}`]),
+    machine.run(['env', 'MAKE=false', ...install('git'), '--allow-git=root', `git+file://${source}`]),
   ]);
   for (const folder of [source, join(machine.home, '.npm')]) rmSync(folder, { recursive: true });
 });
