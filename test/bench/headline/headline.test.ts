@@ -45,7 +45,7 @@ const guides = `| Switchover or drain | Hosts | 0.30 s; writes 19 ms |
 | Its Redis crashes | Hosts | 0.29 s; writes 134 ms |
 | Its machine loses power | Third machine | 10.1 s, at most 12 s |
 | | Third machine, with a power fence | 3.2 s |
-| | Third machine, without programs | Writes 4.9 s, or more |
+| | Third machine, without programs | Writes stop for 4.9 s, or more |
 | 134 ms | ct101 is primary and accepts writes |
 | 0.29 s | The programs work on ct101. A cold program needs more |`;
 
