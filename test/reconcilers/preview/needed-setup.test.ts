@@ -37,7 +37,7 @@ for (const [what, [change, expected]] of Object.entries(cases))
   });
 
 test('another address of a Redis needs setup if the nodes share a virtual IP', () => {
-  const before = { ...spec, address: { ip: '10.0.0.30/32' } };
+  const before = { ...spec, address: { ip: '10.0.0.30/32', interface: 'eth0' } };
   assert.deepEqual(changesForSetup(before, { ...before, ...withRedis({ host: '10.0.0.9' }) }), [
     'the node ct101',
   ]);
