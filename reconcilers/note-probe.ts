@@ -1,4 +1,5 @@
 import { setbacksNow } from './facts/causes/setbacks.ts';
+import { differingUsersNow, lastUsersNow } from './facts/clients/differing-users.ts';
 import { nextPortMemory } from './facts/clients/open-port.ts';
 import { watchdogAccessNow } from './facts/clients/turned-away.ts';
 import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
@@ -63,6 +64,7 @@ export function noteProbe(probed: GroupFacts): Memory {
   return {
     ...memory,
     ...heartbeatsNow(group, primary),
+    ...differingUsersNow(group),
     blackout: blackoutNow(group),
     nodes: Object.fromEntries(nodes.map((node) => [node.name, noteNode(group, node, primary)])),
   };
@@ -145,7 +147,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
       data === undefined ? before.acceptedConfig : withShownValues(before.acceptedConfig, data.config),
     // A node that is primary again, whoever promoted it, is no longer demoted.
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
-    lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
+    lastUsers: lastUsersNow(node),
     preserving: preservingAfterProbe(before.preserving, node, now),
     preserved: lastCopyNow(node, begunAt),
     unwritable: unwritableNow(node),

@@ -455,6 +455,8 @@ export interface Memory {
   readonly ledger?: Ledger;
   /** By unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
+  /** The names of the ACL users that differ between the `lastUsers` of two nodes, by pair. */
+  readonly differingUsers?: Readonly<Record<string, readonly string[]>>;
   readonly repetitions?: readonly Repetition[];
   readonly blackout?: Blackout | undefined;
   /** When (ms) each wait of the last pass began, by its name (`report/next-probe.ts`). */

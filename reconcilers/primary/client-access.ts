@@ -10,8 +10,7 @@ export function lockedOutClients({ spec }: GroupFacts, from: NodeFacts, to: Node
   // The loop reads `connectedUsers` only on demand, as before a non-urgent move (controller/loop/pass/client-needs.ts).
   const connected = from.data?.connectedUsers;
   if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
-  const connectedUsers = new Set(connected);
-  const gaps = userGaps(from.data, to.data).filter(({ user }) => connectedUsers.has(user));
+  const gaps = userGaps(from.data, to.data, connected);
   if (gaps.length === 0) return undefined;
   const commands = aclCommandsFor(
     [from.data, to.data],

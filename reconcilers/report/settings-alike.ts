@@ -23,7 +23,7 @@ interface NodePair {
 
 /** Reports where a standby differs from the primary, `from`: in version, modules, config, ACL users or files. */
 export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefined): Finding[] {
-  const { nodes, spec } = group;
+  const { nodes, spec, memory } = group;
   // Keep the previous result while a node is unreachable.
   if (from?.data === undefined || nodes.some(({ data }) => data === undefined))
     return recordedDifferences(group).map(asFinding);
@@ -36,7 +36,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
       ...configDifferences({ group, from, other }),
-      ...userDifferences({ spec, primary: from, standby: other }),
+      ...userDifferences({ spec, memory, primary: from, standby: other }),
     ];
   });
   return [...differences, ...fileDifferences(group, from)].map(asFinding);

@@ -1,9 +1,9 @@
 /** Reports the ACL users that differ between the primary and a standby, in one finding however many they are. */
 import { plural } from '../../crd/plural.ts';
 import { say } from '../facts/advice.ts';
-import { aclCommandsFor, userGaps } from '../facts/clients/locked-out.ts';
+import { differingUsers } from '../facts/clients/differing-users.ts';
+import { aclCommandsFor } from '../facts/clients/locked-out.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isSame } from '../facts/is-same.ts';
 import { excerpt, firstFew } from '../facts/outside-text.ts';
 import { groupUser, keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { worded } from '../facts/wording.ts';
@@ -11,6 +11,7 @@ import { type Finding, Reason } from '../reasons.ts';
 
 interface Pair {
   readonly spec: GroupFacts['spec'];
+  readonly memory: GroupFacts['memory'];
   readonly primary: NodeFacts;
   readonly standby: NodeFacts;
 }
@@ -25,7 +26,7 @@ interface DifferingUser {
 export function userDifferences(pair: Pair): Finding[] {
   const { acknowledge = [] } = pair.spec;
   const subjects = new Set(acknowledge.map(({ subject }) => subject));
-  const { named = [], others = [] } = Object.groupBy(differingUsers(pair), (user) =>
+  const { named = [], others = [] } = Object.groupBy(reportedUsers(pair), (user) =>
     subjects.has(subjectOf(pair, user)) ? 'named' : 'others',
   );
   return others.length > 1
@@ -34,18 +35,10 @@ export function userDifferences(pair: Pair): Finding[] {
 }
 
 /** Skips the user in `spec.redis.auth`, whose password may be in rotation. */
-function differingUsers({ spec, primary, standby }: Pair): DifferingUser[] {
-  const [ones, theirs] = [primary.data?.users, standby.data?.users];
-  if (ones === undefined || theirs === undefined) return [];
-  // Omit the ACL categories: only some probes read them, so the result would flap.
-  const one = { users: ones, version: primary.data?.version };
-  const other = { users: theirs, version: standby.data?.version };
-  const lacking = new Set([...userGaps(one, other), ...userGaps(other, one)].map(({ user }) => user));
-  const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])];
-  return names
+function reportedUsers({ spec, memory, primary, standby }: Pair): DifferingUser[] {
+  const [ones = {}, theirs = {}] = [primary.data?.users, standby.data?.users];
+  return differingUsers(memory, primary, standby)
     .filter((name) => name !== groupUser(spec))
-    .filter((name) => lacking.has(name) || !isSame(ones[name]?.flags, theirs[name]?.flags))
-    .sort()
     .map((name) => {
       if (!Object.hasOwn(ones, name)) return { name, missingOn: primary };
       return { name, missingOn: Object.hasOwn(theirs, name) ? undefined : standby };

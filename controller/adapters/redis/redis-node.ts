@@ -85,15 +85,6 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#connection = new PersistentConnection(options);
     const named = options.membership?.namedServerAt(options);
     this.#twins = named && new TwinSurvey(options, named);
-    this.access = new UserAccess({
-      username: options.username,
-      query: (commands) => {
-        // The next probe must not reuse an older list of users.
-        this.#probe.changing();
-        return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
-      },
-      list: this.#clients.list,
-    });
     this.#writeTrial = options.triesWrites === true ? new WriteTrial(options) : undefined;
     this.#controllers = new ControllerList(options);
     this.#claim = new EpochClaim(this.#connection, options.connectionName, (connection, first, deadline) =>
@@ -105,6 +96,16 @@ export class RedisNode implements Required<RedisNodePort> {
     const probe = new GuardProbe({ ...options, node: '', peers: [], ...options.member, username });
     this.#guard = new ResyncGuard(probe, () => this.#pipeline());
     this.#probe = new ServerProbe(options.managedSettings, this.password, options.member && probe);
+    this.access = new UserAccess({
+      username: options.username,
+      userList: this.#probe.users,
+      query: (commands) => {
+        // The next probe must not reuse an older list of users.
+        this.#probe.changing();
+        return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
+      },
+      list: this.#clients.list,
+    });
   }
 
   /** Probes in one round trip, and again if the connection is lost. With `mayRecall`, it may reuse recent settings. */

@@ -12,7 +12,7 @@ import { loadOf } from '../../../reconcilers/plan/settings/setting-costs.ts';
 import type { StartRecord } from '../../ports/host.ts';
 import { list } from './answers.ts';
 import { listUsers } from './guard/guard-state.ts';
-import { guardUser, isGuardUser } from './guard/guard-users.ts';
+import { guardUser, isGuardLine } from './guard/guard-users.ts';
 import type { Membership } from './membership/membership.ts';
 import type { RedisNode } from './redis-node.ts';
 
@@ -53,10 +53,8 @@ async function directivesOf(
   if (reply.kind !== 'done') return reply;
   const users = list(reply.value[0]);
   // With the resync guard off, a replica that was down still logs in as the guard's ACL user, so keep those users.
-  const enabledGuardUsers = users.filter((line) => {
-    const [, name, state] = line.split(' ');
-    return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';
-  });
+  const enabledGuardUsers =
+    view.guard?.isOn === true ? [] : users.filter((line) => isGuardLine(line) && line.split(' ')[2] === 'on');
   const settings = [...appliedSettings(spec, view.config), ...deviatingSettings(spec, view)].flatMap(
     ([name, value]) => configLinesOf(name, value),
   );

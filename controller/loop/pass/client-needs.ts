@@ -25,13 +25,14 @@ export async function readClientNeeds(nodes: readonly GroupNode[], seen: Observa
   if (servers.length < 2) return seen;
   servers = await addToViews(servers, ({ access }) => access.users().then((users) => users && { users }));
   const primaries = servers.filter(({ view }) => view.role === 'primary');
-  if (primaries.some((from) => servers.some((to) => needsCategories(from.view, to.view))))
+  if (primaries.some((from) => servers.some((to) => to !== from && needsCategories(from.view, to.view))))
     servers = await addToViews(servers, ({ access }) =>
       access.categories().then((categories) => categories && { categories }),
     );
   const views = servers.map(({ view }) => view);
   servers = await addToViews(servers, async ({ view, access }) => {
-    const gaps = view.role === 'primary' ? views.flatMap((to) => userGaps(view, to)) : [];
+    const others = view.role === 'primary' ? views.filter((other) => other !== view) : [];
+    const gaps = others.flatMap((to) => userGaps(view, to));
     const users = [...new Set(gaps.map(({ user }) => user))];
     return users.length === 0 ? undefined : { connectedUsers: await access.connectedAmong(users) };
   });

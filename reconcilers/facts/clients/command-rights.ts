@@ -11,17 +11,13 @@ type Rules = readonly string[];
 /**
  * Returns what `wanted` allows and `offered` does not: the differing rules if compared by text, or else each command.
  */
-export type MissingCommands = (wanted: Rules, offered: Rules) => readonly string[];
+export type MissingCommands = (wanted: Rules, offered: Rules) => Iterable<string>;
 
-/** Prepares the comparison once for all users of two servers. Users with the same rules share one result. */
+/** Prepares the comparison once for all users of two servers. */
 export function commandComparer(comparison: CommandComparison): MissingCommands {
   if (comparison === 'unknown') return () => [];
   const compare = comparison === 'byText' ? missingByText : comparerByCategories(comparison);
-  const results = new Map<string, readonly string[]>();
-  return (wanted, offered) =>
-    results.getOrInsertComputed(`${wanted.join(' ')}\n${offered.join(' ')}`, () =>
-      grantsByText(wanted, offered) ? [] : compare(wanted, offered),
-    );
+  return (wanted, offered) => (grantsByText(wanted, offered) ? [] : compare(wanted, offered));
 }
 
 export const isGrant = (rule: string): boolean => rule.startsWith('+');
@@ -30,7 +26,7 @@ export const isGrant = (rule: string): boolean => rule.startsWith('+');
  * True if the text alone shows that `offered` allows no less: it allows everything, or only adds grants or
  * drops denials.
  */
-function grantsByText(wanted: Rules, offered: Rules): boolean {
+export function grantsByText(wanted: Rules, offered: Rules): boolean {
   if (offered.slice(Math.max(0, offered.lastIndexOf('+@all'))).every(isGrant) && offered.includes('+@all'))
     return true;
   let at = 0;
@@ -45,8 +41,8 @@ function grantsByText(wanted: Rules, offered: Rules): boolean {
 function missingByText(wanted: Rules, offered: Rules): string[] {
   const grants = wanted.filter((rule) => isGrant(rule) && !offered.includes(rule));
   const denials = offered.filter((rule) => !isGrant(rule) && rule !== '-@all' && !wanted.includes(rule));
-  const named = new Set([...grants, ...denials.map((rule) => `+${rule.slice(1)}`)]);
-  return named.size > 0 ? [...named] : wanted.filter(isGrant);
+  const named = [...grants, ...denials.map((rule) => `+${rule.slice(1)}`)];
+  return named.length > 0 ? named : wanted.filter(isGrant);
 }
 
 /** `config` for `config|get`; undefined for a command of its own. */
@@ -76,31 +72,53 @@ function namesOf({ names, containers }: CommandTable, command: string): readonly
   return inherited && [command, ...inherited];
 }
 
-/** Returns a test of whether `rules` allow the command that has these names. The last rule that covers it decides. */
-function allowedBy(rules: Rules): (names: readonly string[]) => boolean {
-  const positions = new Map(rules.map((rule, at) => [rule.slice(1), at]));
-  return (names) =>
-    isGrant(rules[names.reduce((last, name) => Math.max(last, positions.get(name) ?? -1), -1)] ?? '-');
+/** Returns a function that gives the commands which rules allow, as one bit per command. The last rule decides. */
+function allowedAmong(table: CommandTable, commands: readonly string[]): (rules: Rules) => bigint {
+  const covered = new Map<string, bigint>();
+  for (const [at, command] of commands.entries())
+    for (const name of namesOf(table, command) ?? [])
+      covered.set(name, (covered.get(name) ?? 0n) | (1n << BigInt(at)));
+  return (rules) =>
+    rules.reduce((allowed, rule) => {
+      const bits = covered.get(rule.slice(1)) ?? 0n;
+      return isGrant(rule) ? allowed | bits : allowed & ~bits;
+    }, 0n);
+}
+
+function comparerAmong(
+  tables: readonly [CommandTable, CommandTable],
+  names: Iterable<string>,
+): MissingCommands {
+  // Ignore a command that one server lacks: the ACL is not at fault.
+  const commands = [...names]
+    .filter((name) => tables.every((table) => namesOf(table, name) && !table.containers.has(name)))
+    .sort();
+  const [before, after] = [allowedAmong(tables[0], commands), allowedAmong(tables[1], commands)];
+  return (wanted, offered) => {
+    // Nor is it at fault if a release has moved the command to another category.
+    const lost = before(wanted) & after(wanted) & ~after(offered);
+    if (lost === 0n) return [];
+    const bits = lost.toString(2);
+    return commands
+      .values()
+      .filter((_, at) => bits.at(-1 - at) === '1')
+      .map((command) => `+${command}`);
+  };
 }
 
 function comparerByCategories([from, to]: readonly [Categories, Categories]): MissingCommands {
-  const [before, after] = [tableOf(from), tableOf(to)];
-  const listed = new Set([...before.names.keys(), ...after.names.keys()]);
-  // Ignore a command that one server lacks: the ACL is not at fault.
-  const onBoth = (commands: Iterable<string>) =>
-    [...commands].flatMap((command) => {
-      const [namesBefore, namesAfter] = [namesOf(before, command), namesOf(after, command)];
-      const isContainer = before.containers.has(command) || after.containers.has(command);
-      return namesBefore && namesAfter && !isContainer ? { command, namesBefore, namesAfter } : [];
-    });
-  const common = onBoth(listed);
+  const tables = [tableOf(from), tableOf(to)] as const;
+  const listed = new Set(tables.flatMap(({ names }) => [...names.keys()]));
+  const missingListed = comparerAmong(tables, listed);
   return (wanted, offered) => {
-    const [isWanted, isOffered] = [allowedBy(wanted), allowedBy(offered)];
-    const unlisted = new Set([...wanted, ...offered].map((rule) => rule.slice(1))).difference(listed);
-    // Nor is it at fault if a release has moved the command to another category.
-    return [...common, ...onBoth(unlisted)]
-      .filter((one) => isWanted(one.namesBefore) && !isOffered(one.namesAfter) && isWanted(one.namesAfter))
-      .map(({ command }) => `+${command}`)
-      .sort();
+    // A rule may name a first argument, as in `+select|0`, or a subcommand that Redis 6.2 does not list.
+    const unlisted = [...wanted, ...offered]
+      .filter((rule) => rule.includes('|'))
+      .map((rule) => rule.slice(1))
+      .filter((name) => !listed.has(name));
+    const missing = missingListed(wanted, offered);
+    return unlisted.length === 0
+      ? missing
+      : Iterator.concat(missing, comparerAmong(tables, new Set(unlisted))(wanted, offered));
   };
 }

@@ -1,9 +1,9 @@
 import { plural } from '../../../crd/plural.ts';
 import { isSame } from '../is-same.ts';
 import { excerpt } from '../outside-text.ts';
-import type { AclUser, ClientView } from './client-view.ts';
-import type { CommandComparison } from './command-rights.ts';
-import { type MissingRights, rightsComparer } from './user-rights.ts';
+import type { AclUser, ClientView, Rights } from './client-view.ts';
+import { type CommandComparison, grantsByText } from './command-rights.ts';
+import { type RightsComparer, rightsComparer } from './user-rights.ts';
 
 export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> {
   readonly version?: string | undefined;
@@ -12,34 +12,45 @@ export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> 
 /** A login or permission that an ACL user has on one server, and lacks on another. */
 export interface UserGap {
   readonly user: string;
-  /** A phrase for messages, such as 'is disabled' or 'lacks +get'. It contains no password or hash. */
-  readonly lack: string;
+  /** Returns a phrase for messages, such as 'is disabled' or 'lacks +get'. It contains no password or hash. */
+  readonly lack: () => string;
 }
 
 const maxNamedRules = 4;
 
 /**
  * Returns the ACL users of `from` that could not log in on `to`, or could do less there. Empty unless both list users.
+ * `among` limits the comparison to these names.
  */
 export function userGaps(
   from: UsersOfServer,
   to: UsersOfServer,
-  comparison: CommandComparison = comparisonOf(from, to),
+  among: readonly string[] = Object.keys(from.users ?? {}),
 ): UserGap[] {
-  const { users: wanted = {} } = from;
-  const { users: offered } = to;
-  if (offered === undefined) return [];
-  const missingRights = rightsComparer(comparison);
-  return Object.entries(wanted).flatMap(([user, rules]) => {
-    const other = Object.hasOwn(offered, user) ? offered[user] : undefined;
-    const lack = rules.isEnabled ? describeGap(user, rules, other, missingRights) : undefined;
-    return lack === undefined ? [] : [{ user, lack }];
+  if (to.users === undefined) return [];
+  const comparer = rightsComparer(comparisonOf(from, to));
+  return among.flatMap((user) => {
+    const wanted = userOn(from, user);
+    const lack = wanted?.isEnabled ? gapOf(user, wanted, userOn(to, user), comparer) : undefined;
+    return lack === undefined ? [] : { user, lack };
   });
 }
 
-/** True if reading the servers' command categories (ACL CAT) could change the result of `userGaps`. */
-export const needsCategories = (from: UsersOfServer, to: UsersOfServer): boolean =>
-  !isSame(userGaps(from, to, 'byText'), userGaps(from, to, 'unknown'));
+const userOn = ({ users = {} }: UsersOfServer, name: string): AclUser | undefined =>
+  Object.hasOwn(users, name) ? users[name] : undefined;
+
+const commandsOf = ({ rights }: AclUser): Rights['commands'][] => rights.map(({ commands }) => commands);
+
+/** False if the text of the command rules suffices for `userGaps`, so that the categories (ACL CAT) need not be read. */
+export const needsCategories = ({ users = {} }: UsersOfServer, to: UsersOfServer): boolean =>
+  Object.entries(users).some(([name, user]) => {
+    const other = userOn(to, name);
+    if (!user.isEnabled || other?.isEnabled !== true) return false;
+    const [wanted, offered] = [commandsOf(user), commandsOf(other)];
+    return (
+      !isSame(wanted, offered) && wanted.some((one) => !offered.every((rules) => grantsByText(one, rules)))
+    );
+  });
 
 /**
  * Chooses how to compare command rules. Redis up to 7.0 rewrites them, so their text compares only within a release.
@@ -50,13 +61,20 @@ function comparisonOf(from: UsersOfServer, to: UsersOfServer): CommandComparison
   return releaseOf(from) === releaseOf(to) ? 'byText' : 'unknown';
 }
 
-function describeGap(
+function gapOf(
   user: string,
   wanted: AclUser,
   offered: AclUser | undefined,
-  missingRights: MissingRights,
-): string | undefined {
-  if (offered === undefined) return 'is missing';
+  comparer: RightsComparer,
+): UserGap['lack'] | undefined {
+  if (offered === undefined) return () => 'is missing';
+  const problem = loginProblem(user, wanted, offered);
+  if (problem !== undefined) return () => problem;
+  if (comparer.grantsAll(wanted.rights, offered.rights)) return undefined;
+  return () => `lacks ${rulesText([...new Set(comparer.missing(wanted.rights, offered.rights))])}`;
+}
+
+function loginProblem(user: string, wanted: AclUser, offered: AclUser): string | undefined {
   if (!offered.isEnabled) return 'is disabled';
   const [known, accepted] = [wanted.passwords, offered.passwords];
   if (known === 'any' && accepted !== 'any') return 'needs a password';
@@ -64,16 +82,18 @@ function describeGap(
   if (known !== 'any' && accepted === 'any' && user === 'default') return 'has no password, so AUTH fails';
   if (known !== 'any' && accepted !== 'any' && !new Set(known).isSubsetOf(new Set(accepted)))
     return 'lacks a password';
-  const rules = [...new Set(missingRights(wanted.rights, offered.rights))];
-  if (rules.length === 0) return undefined;
+  return undefined;
+}
+
+function rulesText(rules: readonly string[]): string {
   const more =
     rules.length > maxNamedRules ? ` and ${plural(rules.length - maxNamedRules, 'more rule')}` : '';
   const named = rules.slice(0, maxNamedRules).map((rule) => excerpt(rule));
-  return `lacks ${named.join(' ')}${more}`;
+  return `${named.join(' ')}${more}`;
 }
 
 const gapText = ({ user, lack }: UserGap, node: string): string =>
-  `the ACL user ${excerpt(user)} ${lack} on ${node}`;
+  `the ACL user ${excerpt(user)} ${lack()} on ${node}`;
 
 /** Describes the first five gaps and counts the rest, so that a message stays short. */
 export function gapTexts(gaps: readonly UserGap[], node: string): string[] {

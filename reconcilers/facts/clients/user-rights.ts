@@ -1,24 +1,39 @@
+import { isSame } from '../is-same.ts';
 import type { Rights } from './client-view.ts';
 import { type CommandComparison, commandComparer, isGrant, type MissingCommands } from './command-rights.ts';
 
-/** Takes the permissions of two users, and returns the rules of `wanted` that `offered` does not grant. */
-export type MissingRights = (wanted: readonly Rights[], offered: readonly Rights[]) => string[];
+/** Compares the permissions of two users. Thousands may differ, so the verdict does not wait for the details. */
+export interface RightsComparer {
+  grantsAll(wanted: readonly Rights[], offered: readonly Rights[]): boolean;
+  /** The rules of `wanted` that `offered` does not grant. */
+  missing(wanted: readonly Rights[], offered: readonly Rights[]): string[];
+}
 
 /** Prepares the comparison once for all users of two servers. The members of a role share one result. */
-export function rightsComparer(comparison: CommandComparison): MissingRights {
+export function rightsComparer(comparison: CommandComparison): RightsComparer {
   const missingCommands = commandComparer(comparison);
-  const texts = new Map<Rights, string>();
-  const textOf = (rights: Rights): string => texts.getOrInsertComputed(rights, () => JSON.stringify(rights));
-  const gaps = new Map<Rights, Map<Rights, string[]>>();
-  const gapOf = (wanted: Rights, offered: Rights): string[] =>
-    gaps
-      .getOrInsert(wanted, new Map())
-      .getOrInsertComputed(offered, () => missingRules(wanted, offered, missingCommands));
-  return (wanted, offered) => {
-    const offeredTexts = new Set(offered.map(textOf));
-    return wanted
-      .filter((rights) => rights.commands.some(isGrant) && !offeredTexts.has(textOf(rights)))
-      .flatMap((rights) => shortest(offered.map((other) => gapOf(rights, other))));
+  const results = new Map<Rights, Map<Rights, boolean>>();
+  const grants = (wanted: Rights, offered: Rights): boolean =>
+    results
+      .getOrInsertComputed(wanted, () => new Map())
+      .getOrInsertComputed(
+        offered,
+        () => isSame(wanted, offered) || missingRules(wanted, offered, missingCommands).next().done === true,
+      );
+  const isLacking = (rights: Rights, at: number, offered: readonly Rights[]): boolean => {
+    // Selectors mostly come in the same order, and a user may have hundreds.
+    const counterpart = offered[at];
+    if (!rights.commands.some(isGrant) || (counterpart && grants(rights, counterpart))) return false;
+    return !offered.some((other) => grants(rights, other));
+  };
+  return {
+    grantsAll: (wanted, offered) => !wanted.some((rights, at) => isLacking(rights, at, offered)),
+    missing: (wanted, offered) =>
+      wanted
+        .filter((rights, at) => isLacking(rights, at, offered))
+        .flatMap((rights) =>
+          shortest(offered.map((other) => [...new Set(missingRules(rights, other, missingCommands))])),
+        ),
   };
 }
 
@@ -27,52 +42,64 @@ const shortest = (lists: readonly string[][]): string[] =>
 
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
 
-function missingRules(wanted: Rights, offered: Rights, missingCommands: MissingCommands): string[] {
-  const { databases: allowed } = offered;
+/** Finds the rules one by one, since the first is enough for a verdict. */
+function missingRules(
+  wanted: Rights,
+  offered: Rights,
+  missingCommands: MissingCommands,
+): IteratorObject<string> {
   // Ignore the channels of a user without Pub/Sub commands, because Redis 6.2 gives every user all channels.
   const channels = wanted.commands.some((rule) => usesChannels.test(rule)) ? wanted.channels : [];
-  const coversChannel = coveredBy(offered.channels, 'channel');
-  return [
-    ...missingCommands(wanted.commands, offered.commands),
-    ...missingKeys(wanted.keys, offered.keys),
-    ...channels.filter((rule) => !coversChannel(rule)),
-    ...(allowed === undefined ? [] : missingDatabases(wanted.databases, allowed)),
-  ];
+  return Iterator.concat(
+    missingCommands(wanted.commands, offered.commands),
+    missingPatterns(wanted.keys, offered.keys, 'key'),
+    missingPatterns(channels, offered.channels, 'channel'),
+    offered.databases === undefined ? [] : missingDatabases(wanted.databases, offered.databases),
+  );
 }
 
 const missingDatabases = (wanted: Rights['databases'], allowed: readonly string[]): string[] =>
   wanted?.filter((one) => !allowed.includes(one)).map((one) => `db=${one}`) ?? ['alldbs'];
 
-const modesOf = (rule: string): string => (rule.startsWith('%') ? rule.slice(1, rule.indexOf('~')) : 'RW');
-const patternOf = (rule: string): string => rule.slice(rule.indexOf('~'));
+type Kind = 'key' | 'channel';
 
-function missingKeys(wanted: readonly string[], offered: readonly string[]): string[] {
-  const modes = ['R', 'W'].map((mode) => {
-    const patterns = offered.filter((rule) => modesOf(rule).includes(mode)).map(patternOf);
-    return { mode, isCovered: coveredBy(patterns, 'key') };
+/** A channel has no modes, so it counts as readable and writable. */
+const modesOf = (rule: string): string => (rule.startsWith('%') ? rule.slice(1, rule.indexOf('~')) : 'RW');
+const patternOf = (rule: string): string => (rule.startsWith('%') ? rule.slice(rule.indexOf('~')) : rule);
+
+function missingPatterns(
+  wanted: readonly string[],
+  offered: readonly string[],
+  kind: Kind,
+): Iterable<string> {
+  let exact: ReadonlySet<string> | undefined;
+  let candidatesFor: ReturnType<typeof byPrefix> | undefined;
+  return wanted.values().filter((rule) => {
+    exact ??= new Set(offered);
+    if (exact.has(rule)) return false;
+    candidatesFor ??= byPrefix(offered);
+    const narrow = patternOf(rule);
+    const covering = candidatesFor(narrow).filter((other) => covers(patternOf(other), narrow, kind));
+    const modes = covering.map(modesOf).join('');
+    return ![...modesOf(rule)].every((mode) => modes.includes(mode));
   });
-  return wanted.filter((rule) =>
-    modes.some(({ mode, isCovered }) => modesOf(rule).includes(mode) && !isCovered(patternOf(rule))),
-  );
 }
 
-/** Returns a test of whether one of the globs covers another. They are indexed by prefix, as there may be thousands. */
-function coveredBy(globs: readonly string[], kind: 'key' | 'channel'): (narrow: string) => boolean {
-  const exact = new Set(globs);
-  const byPrefix = Map.groupBy(globs, (glob) => glob.split('*', 1).join());
-  const lengths = [...new Set(byPrefix.keys().map(({ length }) => length))];
-  return (narrow) =>
-    exact.has(narrow) ||
-    lengths.some((length) =>
-      byPrefix.get(narrow.slice(0, length))?.some((wide) => covers(wide, narrow, kind)),
-    );
+/** Returns a function that finds the rules whose glob begins like a pattern. There may be thousands of rules. */
+function byPrefix(rules: readonly string[]): (pattern: string) => string[] {
+  const index = Map.groupBy(rules, (rule) => {
+    const glob = patternOf(rule);
+    return glob.includes('*') ? glob.slice(0, glob.indexOf('*')) : glob;
+  });
+  const lengths = [...new Set([...index.keys()].map(({ length }) => length))];
+  return (pattern) => lengths.flatMap((length) => index.get(pattern.slice(0, length)) ?? []);
 }
 
 /**
  * True if the glob `wide` matches everything that `narrow` does. Both begin with `~` or `&`. Returns false if in doubt.
  */
-function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean {
-  if (wide.slice(1) === '*') return true;
+function covers(wide: string, narrow: string, kind: Kind): boolean {
+  if (wide === narrow || wide.slice(1) === '*') return true;
   // PSUBSCRIBE needs an exact match of its pattern, so a wider pattern is not enough.
   if (kind === 'channel' && /[*?[]/.test(narrow)) return false;
   const [first = '', ...parts] = wide.split('*');

@@ -11,7 +11,11 @@ interface RecordedTime {
   readonly isDeadline: boolean;
 }
 
+/** These fields of memory hold no time, but may hold thousands of ACL users. */
+const timelessFields: readonly string[] = ['lastUsers', 'differingUsers'];
+
 function timesIn(value: unknown, field = ''): RecordedTime[] {
+  if (timelessFields.includes(field)) return [];
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([name, item]) => timesIn(item, name));
   const isTime = typeof value === 'string' && timeFields.test(field) && !Number.isNaN(Date.parse(value));

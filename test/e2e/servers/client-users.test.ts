@@ -102,7 +102,7 @@ test('the same rules are no difference in an upgrade, and one missing command is
       const probes = [own, other].map(async ({ name, redis }) => ({ name, redis: await redis.observe() }));
       const seen = { nodes: await Promise.all(probes) } as unknown as Observation;
       const [from, to] = (await readClientNeeds([own, other], seen)).nodes.map(({ redis }) => redis);
-      return userGaps(from as ServerView, to as ServerView).map(({ user, lack }) => `${user} ${lack}`);
+      return userGaps(from as ServerView, to as ServerView).map(({ user, lack }) => `${user} ${lack()}`);
     };
     assert.deepEqual(await gaps(), [], binary);
     await setUser(other.server, 'app1 -hget');

@@ -9,7 +9,7 @@ const server = (rules: string, more: UsersOfServer = {}): UsersOfServer => ({
   version: 'Redis 7.0.15',
   ...more,
 });
-const lack = (from: UsersOfServer, to: UsersOfServer) => userGaps(from, to)[0]?.lack;
+const lack = (from: UsersOfServer, to: UsersOfServer) => userGaps(from, to)[0]?.lack();
 
 const cases: readonly (readonly [from: string, to: string, lack: string | undefined])[] = [
   ['on #1 +@all', 'off #1 +@all', 'is disabled'],

@@ -103,3 +103,21 @@ test('snapshots are not advised for a node that cannot save, where they would st
   assert.match(message, /Redis on b would refuse writes/);
   assert.doesNotMatch(message, /spec\.redis\.config/);
 });
+
+test('ACL users are compared again only when those of a node change', async () => {
+  let reads = 0;
+  const listed = (rule: string) =>
+    new Proxy(usersIn([`user bot on #1 ${rule} +@all`]), {
+      ownKeys: (users) => {
+        reads += 1;
+        return Reflect.ownKeys(users);
+      },
+    });
+  const seen = withRedis(await converged(), { a: { users: listed('~a') }, b: { users: listed('~b') } });
+  const { memory } = reconcile(seen);
+  reads = 0;
+  assert.match(found(reconcile({ ...seen, memory }).status)?.message ?? '', /bot has other rules/);
+  assert.equal(reads, 0);
+  const aligned = withRedis({ ...seen, memory }, { b: { users: listed('~a') } });
+  assert.equal(found(reconcile(aligned).status)?.status, 'True');
+});

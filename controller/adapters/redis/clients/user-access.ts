@@ -3,7 +3,7 @@ import type { UserAccessPort } from '../../../ports/redis-node.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, list } from '../answers.ts';
 import { type ClientAccess, type ClientLine, fewClients, fieldOf, hasFlag, idOf } from '../client-list.ts';
-import { UserList, usersIn } from '../probe/user-list.ts';
+import { UserList } from '../probe/user-list.ts';
 
 const listTimeoutMs = 2_000;
 /** If a long CLIENT LIST shows users that block a switchover, it is reused this long per client, to cap the traffic. */
@@ -13,6 +13,8 @@ const retryMs = 30_000;
 
 interface Server extends Pick<ClientAccess, 'list'> {
   readonly username: string | undefined;
+  /** The probe's list, which parses a reply only if a user has changed. */
+  readonly userList: UserList;
   readonly query: (commands: readonly Command[]) => Promise<readonly Answer[] | undefined>;
 }
 
@@ -28,8 +30,11 @@ export class UserAccess implements UserAccessPort {
   }
 
   async users(): Promise<AclUsers | undefined> {
-    const lines = list((await this.#server.query([UserList.question]))?.[0]);
-    return lines.length === 0 ? undefined : usersIn(lines);
+    const { query, userList } = this.#server;
+    const [answer] = (await query([UserList.question])) ?? [];
+    if (list(answer).length === 0) return undefined;
+    userList.take(answer);
+    return userList.known;
   }
 
   async categories(): Promise<Categories | undefined> {

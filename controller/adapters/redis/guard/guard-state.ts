@@ -134,8 +134,9 @@ export class GuardState {
   constructor(options: GuardOptions, { info, counts, users, masteruser, masterauth = '' }: Replies) {
     const ownUser = guardUser(options.node);
     this.#options = options;
-    this.#users = parseUsers(list(users));
-    this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
+    const { username = 'default' } = options;
+    this.#users = parseUsers(list(users), username);
+    this.#passwords = this.#users.get(username)?.passwords ?? [];
     this.isOn = isGuardUser(masteruser);
     this.#masterauth = masterauth;
     this.hasWrongLogin = this.isOn && (masteruser !== ownUser || masterauth !== this.masterauthFor(true));

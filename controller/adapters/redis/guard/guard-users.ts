@@ -9,6 +9,9 @@ export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
+/** True for a guard user's line in ACL LIST. A server may have thousands of other users, which need no parsing. */
+export const isGuardLine = (line: string): boolean => line.startsWith(`user ${prefix}`);
+
 /** For a group without a password, since Redis sends `masteruser` only with one. The node script has this value too. */
 export const placeholderPassword = 'understudy-no-password';
 
@@ -33,11 +36,14 @@ export interface ListedUser extends AclUser {
 const isPassword = (rule: string): boolean => rule === 'nopass' || rule.startsWith('#');
 
 /**
- * Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before Redis 7.2, rules come in no fixed order.
+ * Parses the guard users and `ownUser` in the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before
+ * Redis 7.2, rules come in no fixed order.
  */
-export function parseUsers(lines: readonly string[]): ReadonlyMap<string, ListedUser> {
+export function parseUsers(lines: readonly string[], ownUser: string): ReadonlyMap<string, ListedUser> {
+  const ownStart = `user ${ownUser} `;
+  const relevant = lines.filter((line) => isGuardLine(line) || line.startsWith(ownStart));
   return new Map(
-    entriesIn(lines, 'user').map(({ name, rules }): [string, ListedUser] => {
+    entriesIn(relevant, 'user').map(({ name, rules }): [string, ListedUser] => {
       const others = rules.filter((rule) => !isPassword(rule) && !neutralRules.has(rule));
       const hasGuardRules =
         others.length === permissions.length && permissions.every((rule) => others.includes(rule));

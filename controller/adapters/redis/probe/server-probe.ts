@@ -85,10 +85,10 @@ interface ShownSettings {
  * Builds a probe's commands and parses the replies. Call `commands`, `settle`, then `view` (or `recalled`, if brief).
  */
 export class ServerProbe {
+  readonly users: UserList = new UserList();
   readonly #managed: ReadonlySet<string>;
   readonly #separate: readonly Command[];
   readonly #combined: readonly Command[];
-  readonly #users = new UserList();
   readonly #allSettings = new AllSettings();
   /** Tests whether Redis would accept the commands of a failover. */
   readonly #trial = new CommandTrial();
@@ -128,8 +128,8 @@ export class ServerProbe {
    */
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
-      ...(this.#users.isDue() ? [UserList.question] : []),
-      ...(this.#trial.isDue(connection, this.#users.known) ? CommandTrial.questions : []),
+      ...(this.users.isDue() ? [UserList.question] : []),
+      ...(this.#trial.isDue(connection, this.users.known) ? CommandTrial.questions : []),
       ...(this.#commandCount?.connection !== connection ? [countQuestion] : []),
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
@@ -170,11 +170,11 @@ export class ServerProbe {
     if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
     const users = answerTo(UserList.question) ?? answerTo(listUsers);
-    if (users !== undefined) this.#users.take(users);
+    if (users !== undefined) this.users.take(users);
     const settings = answerTo(AllSettings.question);
     if (settings !== undefined) this.#allSettings.take(connection, settings);
     const trials = CommandTrial.questions.map(answerTo);
-    if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
+    if (!trials.includes(undefined)) this.#trial.take(connection, this.users.known, trials);
     const count = answerTo(countQuestion);
     if (count !== undefined && !/^(LOADING|BUSY)\b/.test(errorOf(count)))
       this.#commandCount = { connection, count: 'error' in count ? undefined : Number(count.value) };
@@ -189,7 +189,7 @@ export class ServerProbe {
     answers: readonly Answer[],
     { isFormer = false, certificate, changes = this.#changes }: ProbeOptions,
   ): RedisView {
-    const password = this.#password?.standing(answers, isFormer, this.#users.lines);
+    const password = this.#password?.standing(answers, isFormer, this.users.lines);
     // The last answer is about the password. A refusal there does not mean that the node is unhealthy.
     const required = this.#password?.probeCommand === undefined ? answers : answers.slice(0, -1);
     const fault = required.find((answer) => 'error' in answer);
@@ -216,7 +216,7 @@ export class ServerProbe {
       ...(this.#allSettings.known && { allSettings: this.#allSettings.known }),
       ...modulesIn(textOf(info)),
       ...clockIn(fields, this.#askedAt, steadyTime()),
-      ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
+      ...(this.users.known === undefined ? {} : { users: this.users.known }),
       ...(shown.get(requirepass) ? { hasRequirepass: true } : {}),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
       ...(password === undefined ? {} : { password }),

@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { AclUser, AclUsers, Rights } from '../../../../reconcilers/facts/clients/client-view.ts';
 import { entriesIn, isRoleRule, rolesOf, selectorsOf } from '../acl-list.ts';
 import { type Answer, type Command, list } from '../answers.ts';
-import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
+import { impliedRules, isGuardLine } from '../guard/guard-users.ts';
 
 /**
  * Users change rarely, so only one probe in this many asks for them, unless the resync guard has read them meanwhile.
@@ -41,19 +41,25 @@ export class UserList {
     this.#probesLeft = isRefused ? probesAfterRefusal : probesBetween;
     if (isRefused) this.#users = undefined;
     const lines = list(answer);
-    if (lines.length === 0 || (this.#users !== undefined && isDeepStrictEqual(lines, this.#lines))) return;
+    if (lines.length === 0) return;
+    // The guard users change with each change of primary, which must not cause all other users to be parsed again.
+    const isKnown =
+      this.#users !== undefined && isDeepStrictEqual(operatorLines(lines), operatorLines(this.#lines));
     this.#lines = lines;
+    if (isKnown) return;
     const listed = usersIn(lines);
     if (!isDeepStrictEqual(listed, this.#users)) this.#users = listed;
   }
 }
+
+const operatorLines = (lines: readonly string[]): string[] => lines.filter((line) => !isGuardLine(line));
 
 /** Reads the users in the lines of ACL LIST. The permissions of a role count as selectors of its members. */
 export function usersIn(lines: readonly string[]): AclUsers {
   const roles = new Map(
     entriesIn(lines, 'role').map(({ name, rules }) => [name, selectorsOf(rules).map(rightsOf)]),
   );
-  const users = entriesIn(lines, 'user').filter(({ name }) => !isGuardUser(name));
+  const users = entriesIn(operatorLines(lines), 'user');
   return Object.fromEntries(users.map(({ name, rules }) => [name, userOf(rules, roles)]));
 }
 
@@ -77,7 +83,7 @@ function userOf(rules: readonly string[], roles: ReadonlyMap<string, readonly Ri
   };
 }
 
-const digestOf = (hash: string): string => createHash('sha256').update(hash).digest('hex').slice(0, 16);
+const digestOf = (rule: string): string => hash('sha256', rule).slice(0, 16);
 
 function rightsOf(rules: readonly string[]): Rights {
   const databases = rules.find((rule) => rule.startsWith('db=') || rule === 'resetdbs');
