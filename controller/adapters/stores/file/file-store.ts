@@ -48,6 +48,8 @@ export class FileStore implements StorePort {
   readonly #files = new Map<string, GroupFile>();
   /** The file in use for each group, by the group's name. */
   readonly #owners = new Map<string, ManagedGroup>();
+  /** The files that define each group, as of the last poll. */
+  #definitions: ReadonlyMap<string | undefined, readonly GroupFile[]> = new Map();
   readonly #options: FileStoreOptions;
   #folder = '';
   #skippedFiles: readonly FileProblem[] = [];
@@ -134,8 +136,8 @@ export class FileStore implements StorePort {
   #problemOf(file: GroupFile): string | undefined {
     const name = file.group?.metadata.name;
     const owner = name === undefined ? undefined : this.#owners.get(name);
-    const duplicates = [...this.#files.values()]
-      .filter((other) => other !== file && !other.isMissing && other.group?.metadata.name === name)
+    const duplicates = (this.#definitions.get(name) ?? [])
+      .filter((other) => other !== file && !other.isMissing)
       .map((other) => other.file);
     const duplicateProblem =
       owner === undefined || file.isMissing || duplicates.length === 0
@@ -199,6 +201,7 @@ export class FileStore implements StorePort {
       if (result === 'changed' || result === 'gone')
         for (const name of [before, file.group?.metadata.name]) if (name !== undefined) changedKeys.add(name);
     }
+    this.#definitions = Map.groupBy(this.#files.values(), ({ group }) => group?.metadata.name);
     for (const key of await this.#assignFiles()) changedKeys.add(key);
     void this.#reportIgnored();
     const skippedChanged = this.#noteSkipped();
@@ -218,8 +221,7 @@ export class FileStore implements StorePort {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leavingKeys.add(key);
       // Remove a deleted group's leases from its status file, since the watchdogs that enforce them may be removed.
-      if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
-        await owner.record.forgetLeases();
+      if (!this.#definitions.has(key)) await owner.record.forgetLeases();
       await owner.settled();
     }
     const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leavingKeys.has(key);
