@@ -103,6 +103,8 @@ export interface GroupAccess {
    * and withdraws one. Concurrent calls lose nothing, so `edit` may run more than once.
    */
   request(annotation: string, edit: (value: string) => string): Promise<void>;
+  /** Applies the group's submitted requests to another version of it. Absent: the document itself holds them. */
+  readonly withRequests?: (group: FailoverGroup) => Promise<FailoverGroup>;
   /** Rejects with NotSupported if a command cannot change this secret. */
   writableSecret(source: SecretSource): Promise<WritableSecret>;
   /** Returns a new secret whose `write` also names it in the spec. Absent or undefined: a command cannot do that. */
@@ -139,6 +141,13 @@ export interface Listing {
   readonly location: string;
   readonly documents: readonly ListedDocument[];
   readonly whenEmpty: string;
+}
+
+/** A listing whose groups can be opened without reading the whole store again for each. */
+export interface OpenListing extends Listing {
+  /** The caller closes the group before the listing. Rejects with UnderstudyError. */
+  open(name: string): Promise<GroupAccess>;
+  close(): void;
 }
 
 /** The result of `revertedBy` for a group that was applied from a file, which need not be in Git. */

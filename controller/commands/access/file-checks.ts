@@ -1,7 +1,8 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { type ParsedGroup, problemsOf } from '../../../crd/parse.ts';
 import type { Problem } from '../../../crd/problem.ts';
 import { definedTwice } from '../../adapters/stores/file/group-names.ts';
-import { hasSameRedis } from '../../loop/pass/retire.ts';
+import { firstSharingRedis } from './shared-servers.ts';
 
 export interface ParsedFile {
   readonly file: string;
@@ -12,21 +13,20 @@ export interface ParsedFile {
  * Returns the files' parse errors, and groups that share a name or a Redis. Both `validate` and the controller use it.
  */
 export function problemsOfFiles(files: readonly ParsedFile[]): Problem[] {
-  return files.flatMap((one, at) => [
-    ...problemsOf(one.parsed),
-    ...files
-      .slice(0, at)
-      .flatMap((earlier) => conflict(earlier, one) ?? [])
-      .slice(0, 1)
-      .map((message) => ({ file: one.file, line: 0, column: 0, path: '', message })),
-  ]);
-}
-
-function conflict(first: ParsedFile, second: ParsedFile): string | undefined {
-  if (!first.parsed.ok || !second.parsed.ok) return undefined;
-  const [one, other] = [first.parsed.group, second.parsed.group];
-  if (one.metadata.name === other.metadata.name) return definedTwice(first.file, second.file, one);
-  return hasSameRedis(one, other)
-    ? `the groups ${one.metadata.name} and ${other.metadata.name} have a Redis in common. Give each group its own servers.`
-    : undefined;
+  const rivalOf = firstSharingRedis(files.flatMap(({ parsed }) => (parsed.ok ? parsed.group : [])));
+  const firstFileOf = new Map<string, string>();
+  const earlier = new Set<FailoverGroup>();
+  const conflict = (file: string, group: FailoverGroup): string | undefined => {
+    const { name } = group.metadata;
+    const [first, rival] = [firstFileOf.getOrInsert(name, file), rivalOf(group)];
+    earlier.add(group);
+    if (first !== file) return definedTwice(first, file, group);
+    return rival !== undefined && earlier.has(rival)
+      ? `the groups ${rival.metadata.name} and ${name} have a Redis in common. Give each group its own servers.`
+      : undefined;
+  };
+  return files.flatMap(({ file, parsed }) => {
+    const message = parsed.ok ? conflict(file, parsed.group) : undefined;
+    return message === undefined ? problemsOf(parsed) : { file, line: 0, column: 0, path: '', message };
+  });
 }

@@ -5,6 +5,7 @@ import {
   type KubeChoice,
   type ListedDocument,
   type Listing,
+  type OpenListing,
   withMethods,
 } from '../../ports/group-access.ts';
 import { whileOpen } from '../../ports/while-open.ts';
@@ -13,8 +14,9 @@ import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
 
 /** Opens the chosen group in its store: file, database or cluster. The caller closes it. Throws UnderstudyError. */
-export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
-  openAdapter(choice).then(withPauseInForce).then(withFreezeCheck);
+export const openGroup = (choice: GroupChoice): Promise<GroupAccess> => openAdapter(choice).then(forCommands);
+
+const forCommands = (access: GroupAccess): GroupAccess => withFreezeCheck(withPauseInForce(access));
 
 /** Lets commands see a requested pause in `spec.paused`, as the controller does. */
 const withPauseInForce = (access: GroupAccess): GroupAccess =>
@@ -43,7 +45,19 @@ export async function usingGroup<T>(
 }
 
 /** Lists documents without requiring them to be valid. Throws UnderstudyError. */
-export async function listDocuments(choice: GroupChoice): Promise<Listing> {
+export const listDocuments = (choice: GroupChoice): Promise<Listing> =>
+  usingListing(choice, async (listing) => listing);
+
+/** For a command that works on many groups: reads the store once. Throws UnderstudyError. */
+export async function usingListing<T>(
+  choice: GroupChoice,
+  use: (listing: OpenListing) => Promise<T>,
+): Promise<T> {
+  const listing = await listAdapter(choice);
+  return whileOpen({ ...listing, open: (name: string) => listing.open(name).then(forCommands) }, use);
+}
+
+async function listAdapter(choice: GroupChoice): Promise<OpenListing> {
   const { namespace } = choice;
   const databaseFrom = databaseOf(choice);
   if (databaseFrom !== undefined)

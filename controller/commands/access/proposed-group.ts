@@ -6,8 +6,6 @@ import { readYaml } from '../../../crd/yaml/yaml-source.ts';
 import { withRequestedPause } from '../../../reconcilers/facts/requested-pause.ts';
 import { GroupNames } from '../../adapters/stores/file/group-names.ts';
 import { groupFilesIn, isLink, readGroupText } from '../../adapters/stores/file/group-text.ts';
-import { mergeStoredRequests } from '../../adapters/stores/file/request-files.ts';
-import { applyOverlay } from '../../adapters/stores/file/request-overlay.ts';
 import { groupsPath } from '../../adapters/stores/kubernetes/group-object.ts';
 import { validGroup } from '../../adapters/stores/postgres/stored-groups.ts';
 import { refuseLocalHosts } from '../../loop/connect/no-local-hosts.ts';
@@ -21,8 +19,7 @@ import { databaseOf } from './database/choose-database.ts';
 export interface ProposedGroup {
   readonly file: string;
   readonly group: FailoverGroup;
-  /** The document without defaults. */
-  readonly written: unknown;
+  readonly text: string;
 }
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
@@ -61,8 +58,7 @@ async function readOne(file: string, { warn }: GroupChoice): Promise<ProposedGro
   const text = await readGroupText(file).catch((cause: unknown) => {
     throw invalid(`${file} cannot be read (${codeOf(cause)}).`);
   });
-  const [group, reading] = [validGroup(text, file, warn), readYaml(text)];
-  return { file, group, written: reading.ok ? reading.value : undefined };
+  return { file, text, group: validGroup(text, file, warn) };
 }
 
 export const isInFiles = (choice: GroupChoice): boolean =>
@@ -90,16 +86,14 @@ async function withSurvivingRequests(
   access: GroupAccess,
   proposed: ProposedGroup,
 ): Promise<FailoverGroup> {
-  if (choice.namespace !== undefined)
-    return asIfApplied(await fetchManagedFields(choice, access.group), proposed);
+  if (access.withRequests === undefined) {
+    const reading = readYaml(proposed.text);
+    const written = reading.ok ? reading.value : undefined;
+    return asIfApplied(await fetchManagedFields(choice, access.group), { group: proposed.group, written });
+  }
   const { source } = (await access.record()).status;
   const group = source === undefined ? proposed.group : withKeptEdits(access.group, proposed.group);
-  const database = databaseOf(choice);
-  if (database === undefined) return mergeStoredRequests(access.location, group, choice.stateDir);
-  const { DatabaseView } = await import('./database/database-view.ts');
-  const view = await DatabaseView.open(database, choice);
-  view.close();
-  return applyOverlay(view.group(group.metadata.name)?.spec.requests ?? {}, group);
+  return access.withRequests(group);
 }
 
 export const withKeptEdits = (live: FailoverGroup, group: FailoverGroup): FailoverGroup => ({
@@ -118,10 +112,13 @@ async function fetchManagedFields(choice: GroupChoice, group: FailoverGroup): Pr
   return { ...group, metadata };
 }
 
-/** The group once Kubernetes applies it. An omitted annotation or `paused` stays, unless a manifest had set it. */
+/**
+ * The group once Kubernetes applies it. An omitted annotation or `paused` stays, unless a manifest had set it.
+ * `written` is the document without defaults.
+ */
 export function asIfApplied(
   live: FailoverGroup,
-  { group, written }: Omit<ProposedGroup, 'file'>,
+  { group, written }: { readonly group: FailoverGroup; readonly written: unknown },
 ): FailoverGroup {
   const { annotations = {}, managedFields = [] } = live.metadata;
   const lastManifest = lastApplied(annotations);

@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
 import { GroupNames } from '../../adapters/stores/file/group-names.ts';
 import { readGroupText, unreadablePath } from '../../adapters/stores/file/group-text.ts';
-import { specValueOf } from '../../adapters/stores/postgres/group-rows.ts';
-import { applyDocument, rowOf, rowsIfAny, validGroup } from '../../adapters/stores/postgres/stored-groups.ts';
+import { applyDocument, rowsIfAny, validGroup } from '../../adapters/stores/postgres/stored-groups.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { requiredDatabase } from './database/choose-database.ts';
@@ -13,8 +12,9 @@ import {
   checkPortable,
   checkServersFree,
   groupsInForce,
+  storedGroups,
 } from './database/document-checks.ts';
-import { readDocuments } from './file/group-document.ts';
+import { filesAt } from './file/group-document.ts';
 
 interface Applied {
   readonly name: string;
@@ -31,17 +31,18 @@ export async function applyDocuments(
   return usingTable(
     database,
     async (table) => {
-      const rows = await rowsIfAny(table);
-      for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
+      const stored = storedGroups(await rowsIfAny(table));
+      for (const { group } of documents) checkNotFromGit(stored, group.metadata.name);
       checkServersFree(
-        groupsInForce(rows),
+        groupsInForce(stored),
         documents.map(({ group }) => group),
       );
+      if (!isDryRun) await table.listOrCreate();
       const results: Applied[] = [];
       for (const { text, group } of documents) {
         const { name } = group.metadata;
-        const before = specValueOf(rowOf(rows, name, 'spec')).document;
-        const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
+        const before = stored.get(name)?.spec.document;
+        const isChanged = isDryRun ? before !== text : await applyDocument(table, text, group);
         results.push({
           name,
           change: before === undefined ? 'created' : isChanged ? 'configured' : 'unchanged',
@@ -64,7 +65,7 @@ export async function storedDocument(
 }
 
 async function documentsAt(path: string, warn: GroupChoice['warn']) {
-  const found = (await readDocuments(path)).documents.map(async ({ file }) => {
+  const found = (await filesAt(path)).files.map(async (file) => {
     const text = await readGroupText(file).catch((cause: unknown) =>
       Promise.reject(unreadablePath(file, cause)),
     );

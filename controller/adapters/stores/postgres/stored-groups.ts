@@ -33,7 +33,7 @@ export async function changeSpec(
   change: (value: SpecValue) => SpecValue,
 ): Promise<boolean> {
   for (;;) {
-    const row = rowOf(await table.list(), group, 'spec');
+    const row = rowOf(await table.listGroup(group), group, 'spec');
     const before = specValueOf(row);
     const after = change(before);
     if (isDeepStrictEqual(after, before)) return false;
@@ -54,12 +54,10 @@ export function withDocument(value: SpecValue, document: string, group: Failover
   };
 }
 
-/** Creates or updates a group, and keeps its stored requests. Resolves with whether its document changed. */
-export async function applyDocument(table: Table, document: string): Promise<boolean> {
-  const group = validGroup(document, 'the document');
+/** Creates or updates a group in an existing table, and keeps its requests. Resolves with whether its document changed. */
+export async function applyDocument(table: Table, document: string, group: FailoverGroup): Promise<boolean> {
   const { primary, paused } = group.spec;
   let isChanged = false;
-  await table.listOrCreate();
   await changeSpec(table, group.metadata.name, (value) => {
     isChanged = value.document !== document;
     return { ...withDocument(value, document, group), applied: { primary, paused } };

@@ -99,14 +99,27 @@ export class Table {
   }
 
   /** All rows. Those in `known` are not transferred again. */
-  async list(known: ReadonlyMap<string, Row> = new Map(), limitMs?: number): Promise<readonly ListedRow[]> {
+  list(known?: ReadonlyMap<string, Row>, limitMs?: number): Promise<readonly ListedRow[]> {
+    return this.#select(undefined, known, limitMs);
+  }
+
+  /** As `list`, but without the rows of other groups. */
+  listGroup(group: string, known?: ReadonlyMap<string, Row>): Promise<readonly ListedRow[]> {
+    return this.#select(group, known);
+  }
+
+  async #select(
+    only: string | undefined,
+    known: ReadonlyMap<string, Row> = new Map(),
+    limitMs?: number,
+  ): Promise<readonly ListedRow[]> {
     const knownIds = [...known].map(([id, { revision }]) => `${id}@${revision}`).join(' ');
     const found = await this.database
       .run<StoredStamp & { group_name: string; kind: string; value: unknown; now: string }>(
         (quote) => `SELECT group_name, kind, revision, ${now} AS now,
           CASE WHEN kind NOT IN ('spec', 'status') THEN ${lastBeat} END AS beat,
           CASE WHEN group_name || '/' || kind || '@' || revision <> ALL (string_to_array(${quote(knownIds)}, ' ')) THEN value END AS value
-          FROM understudy_state`,
+          FROM understudy_state${only === undefined ? '' : ` WHERE group_name IN ('', ${quote(only)})`}`,
         limitMs,
       )
       .catch((fault: DatabaseFault) =>

@@ -20,7 +20,7 @@ import type {
   GroupChoice,
   KubeChoice,
   ListedDocument,
-  Listing,
+  OpenListing,
   SpecEdit,
   WritableSecret,
 } from '../../../ports/group-access.ts';
@@ -46,10 +46,13 @@ export function apiFor({ kubeconfig, context, inform }: KubeChoice): KubeAccess 
 
 /** Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
-  const { namespace } = choice;
   const api = apiFor(choice);
+  return accessTo(api, choice, onlyOne(await fetchGroups(api, choice), choice.namespace));
+}
+
+function accessTo(api: KubeAccess, choice: ClusterChoice, found: KubeObject): GroupAccess {
+  const { namespace } = choice;
   const collection = collectionOf(namespace);
-  const found = onlyOne(await fetchGroups(api, choice), namespace);
   const { name } = found.metadata;
   const path = `${collection}/${name}`;
   const get = (): Promise<KubeObject> => callApi(api, { method: 'GET', path });
@@ -102,10 +105,11 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
   };
 }
 
-export async function listCluster(choice: ClusterChoice): Promise<Listing> {
+export async function listCluster(choice: ClusterChoice): Promise<OpenListing> {
   const { namespace } = choice;
   const api = apiFor(choice);
-  const documents = (await fetchGroups(api, choice)).map((object): ListedDocument => {
+  const objects = new Map((await fetchGroups(api, choice)).map((object) => [object.metadata.name, object]));
+  const documents = [...objects.values()].map((object): ListedDocument => {
     const { apiVersion, kind, spec } = object;
     const { name } = object.metadata;
     const document = baseAccess(api, { ...choice, group: name }, object);
@@ -114,7 +118,18 @@ export async function listCluster(choice: ClusterChoice): Promise<Listing> {
     const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
     return { ...document, parsed: { ok: false, problems } };
   });
-  return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
+  return {
+    location: `namespace ${namespace}`,
+    documents,
+    whenEmpty: noGroup(namespace),
+    open: async (group) => {
+      const found = objects.get(group);
+      return found === undefined
+        ? openClusterGroup({ ...choice, group })
+        : accessTo(api, { ...choice, group }, found);
+    },
+    close: () => undefined,
+  };
 }
 
 /** Lists the groups of all namespaces. Their status is read once, and never refreshed. */

@@ -25,7 +25,7 @@ import {
   type GroupAccess,
   type GroupChoice,
   type ListedDocument,
-  type Listing,
+  type OpenListing,
   type SpecEdit,
   type WritableSecret,
 } from '../../../ports/group-access.ts';
@@ -45,27 +45,65 @@ const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
 
 /** Opens a group in PostgreSQL. If the database is down, reads the local controller's copy. Throws UnderstudyError. */
-export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
+export const openDatabaseGroup = (choice: DatabaseChoice): Promise<GroupAccess> =>
+  keepingView(choice, (view) => {
+    const access = accessTo(groupsIn(view)(chosenName(view, choice)), choice);
+    const close = (): void => {
+      access.close();
+      view.close();
+    };
+    return { ...access, close };
+  });
+
+/** Lists the groups in the database. The records of its documents are read once, and never refreshed. */
+export const listDatabase = (choice: DatabaseChoice): Promise<OpenListing> =>
+  keepingView(choice, (view) => {
+    if (view.fault !== undefined) throw view.fault;
+    const names = new Set(choice.group === undefined ? groupNamesIn(view.rows) : [chosenName(view, choice)]);
+    const groupNamed = groupsIn(view);
+    return {
+      location: 'the database',
+      documents: [...names].map(groupNamed).map((one) => ({
+        ...baseAccess(one, async () => undefined),
+        parsed: rowsOf(one.view, one.name).parsed,
+      })),
+      whenEmpty: noGroup,
+      open: async (group) =>
+        accessTo(groupNamed(names.has(group) ? group : chosenName(view, { group })), choice),
+      close: () => view.close(),
+    };
+  });
+
+/** Opens a view for the result of `build`, and closes it if that throws. */
+async function keepingView<T>(choice: DatabaseChoice, build: (view: DatabaseView) => T): Promise<T> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {
-    return accessTo(view, choice);
+    return build(view);
   } catch (cause) {
     view.close();
     throw cause;
   }
 }
 
-/** Lists the groups in the database. Their records are read once, and never refreshed. */
-export async function listDatabase(choice: DatabaseChoice): Promise<Listing> {
-  const view = await DatabaseView.open(choice.databaseFrom, choice);
-  view.close();
-  if (view.fault !== undefined) throw view.fault;
-  const names = choice.group === undefined ? groupNamesIn(view.rows) : [chosenName(view, choice)];
-  const documents = names.map((name) => ({
-    ...baseAccess(view, name, async () => undefined),
-    parsed: rowsOf(view, name).parsed,
-  }));
-  return { location: 'the database', documents, whenEmpty: noGroup };
+interface ViewedGroup {
+  readonly name: string;
+  /** Has the rows of this group only. */
+  readonly view: DatabaseView;
+  readonly commandOptions: readonly string[];
+}
+
+function groupsIn(whole: DatabaseView): (name: string) => ViewedGroup {
+  const [names, viewOf] = [groupNamesIn(whole.rows), whole.split()];
+  const defaults = {
+    file: defaultFile(process.env),
+    databaseFrom: process.env.UNDERSTUDY_DATABASE_FROM || undefined,
+  };
+  const usualFile = databaseFileOf(defaults) ?? '';
+  return (name) => ({
+    name,
+    view: viewOf(name),
+    commandOptions: optionsForDatabase(whole.table.database.file, name, names, usualFile),
+  });
 }
 
 export function chosenName(view: DatabaseView, { group }: Pick<GroupChoice, 'group'>): string {
@@ -93,23 +131,13 @@ function groupOf(rows: GroupRows): FailoverGroup {
 
 /** Builds the part of `GroupAccess` that needs no valid spec. */
 function baseAccess(
-  view: DatabaseView,
-  name: string,
+  { name, view, commandOptions }: ViewedGroup,
   refresh: () => Promise<unknown>,
 ): Omit<ListedDocument, 'parsed'> {
   const { fault } = view;
-  const defaults = {
-    file: defaultFile(process.env),
-    databaseFrom: process.env.UNDERSTUDY_DATABASE_FROM || undefined,
-  };
   return {
     location: locationOf(name),
-    commandOptions: optionsForDatabase(
-      view.table.database.file,
-      name,
-      groupNamesIn(view.rows),
-      databaseFileOf(defaults) ?? '',
-    ),
+    commandOptions,
     controllerAdvice: databaseAdvice(name),
     record: async () => {
       if (fault === undefined) await refresh();
@@ -130,8 +158,9 @@ function baseAccess(
   };
 }
 
-function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
-  const name = chosenName(view, choice);
+/** Closing the result leaves the view's connection open. */
+function accessTo(viewed: ViewedGroup, choice: DatabaseChoice): GroupAccess {
+  const { name, view } = viewed;
   const rows = rowsOf(view, name);
   const group = rows.inForce?.group ?? groupOf(rows);
   const secrets = new FileSecrets({ folder: '/', env: process.env, masker: choice.masker });
@@ -146,7 +175,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
   const editDocument = (edit: (text: string) => string): Promise<boolean> =>
     change((value, document) => withEdit(value, () => edit(document), locationOf(name)));
   return {
-    ...baseAccess(view, name, () => view.refresh()),
+    ...baseAccess(viewed, () => view.refresh()),
     ...(rows.parsed.ok ? {} : { specProblem: problemOf(rows) }),
     group,
     hasPeers: true,
@@ -176,6 +205,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
         };
       });
     },
+    withRequests: async (other) => applyOverlay(rowsOf(view, name).spec.requests, other),
     writableSecret: (source) => sharedSecret(source, { group, secrets, nodes: view.controllerNodes(name) }),
     revertedBy: async (edit) => {
       const { applied } = (await current()).spec;
@@ -183,10 +213,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
         (edit[field] ?? applied?.[field]) !== applied?.[field];
       return applied !== undefined && (differs('primary') || differs('paused')) ? byApply : undefined;
     },
-    close: () => {
-      secrets.close();
-      view.close();
-    },
+    close: () => secrets.close(),
   };
 }
 

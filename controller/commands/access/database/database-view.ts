@@ -1,3 +1,4 @@
+import { type ParsedGroup, parseFailoverGroup } from '../../../../crd/parse.ts';
 import { nodeElectionTimes } from '../../../adapters/leadership/succession.ts';
 import { connectionWarning } from '../../../adapters/postgres/connection-string.ts';
 import { Database, DatabaseFault } from '../../../adapters/stores/postgres/database.ts';
@@ -35,9 +36,13 @@ export class DatabaseView {
   rows: readonly ListedRow[] = [];
   /** The database is unreachable, and `rows` are the copy that this machine's controller keeps. */
   fault: DatabaseFault | undefined;
+  /** The one group whose rows it has. undefined: it has all. */
+  readonly #only: string | undefined;
+  #lastParsed: { readonly text: string; readonly file: string; readonly parsed: ParsedGroup } | undefined;
 
-  private constructor(table: Table) {
+  private constructor(table: Table, only?: string) {
     this.table = table;
+    this.#only = only;
   }
 
   /** Reads the rows, or else the copy. Without a copy, throws UnderstudyError, unless the table is just missing. */
@@ -72,12 +77,35 @@ export class DatabaseView {
   /** Reads the rows again. Rejects with DatabaseFault, and always does once the view has fallen back to the copy. */
   async refresh(): Promise<void> {
     if (this.fault !== undefined) throw this.fault;
-    this.rows = await this.table.list(new Map(this.rows.map((row) => [idOf(row), row])));
+    const known = new Map(this.rows.map((row) => [idOf(row), row]));
+    this.rows = await (this.#only === undefined
+      ? this.table.list(known)
+      : this.table.listGroup(this.#only, known));
+  }
+
+  /** Returns a function that gives the view of one group. It shares this connection, and refreshes only its own rows. */
+  split(): (group: string) => DatabaseView {
+    const rows = Map.groupBy(this.rows, ({ group }) => group);
+    const views = new Map<string, DatabaseView>();
+    return (group) =>
+      views.getOrInsertComputed(group, () =>
+        Object.assign(new DatabaseView(this.table, group), {
+          rows: rows.get(group) ?? [],
+          fault: this.fault,
+        }),
+      );
   }
 
   group(name: string): GroupRows | undefined {
-    return readGroupRows(rowOf(this.rows, name, 'spec'), rowOf(this.rows, name, 'status'));
+    return readGroupRows(rowOf(this.rows, name, 'spec'), rowOf(this.rows, name, 'status'), this.#parse);
   }
+
+  /** Status changes far more often than the document, whose parsing takes longest. */
+  readonly #parse: typeof parseFailoverGroup = (text, file) => {
+    if (this.#lastParsed?.text !== text || this.#lastParsed.file !== file)
+      this.#lastParsed = { text, file, parsed: parseFailoverGroup(text, file) };
+    return this.#lastParsed.parsed;
+  };
 
   /**
    * The name of the controller whose lease is current. The lease holds that name with a random suffix:

@@ -2,11 +2,11 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../../../crd/spec/policy-spec.ts';
 import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
 import { pairFailover } from '../../../../reconcilers/adopt/group-draft.ts';
-import { groupNamesIn, readGroupRows } from '../../../adapters/stores/postgres/group-rows.ts';
+import { type GroupRows, readGroupRows } from '../../../adapters/stores/postgres/group-rows.ts';
 import { rowOf } from '../../../adapters/stores/postgres/stored-groups.ts';
 import type { ListedRow } from '../../../adapters/stores/postgres/table.ts';
-import { hasSameRedis } from '../../../loop/pass/retire.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { firstSharingRedis } from '../shared-servers.ts';
 
 /** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
 const minLeaseSeconds = pairFailover.leaseSeconds;
@@ -38,14 +38,22 @@ export function checkPortable({ spec }: FailoverGroup, location: string): void {
     );
 }
 
-export const groupsInForce = (rows: readonly ListedRow[]): FailoverGroup[] =>
-  groupNamesIn(rows).flatMap(
-    (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
+type StoredGroups = ReadonlyMap<string, GroupRows | undefined>;
+
+/** Parses the rows of every group, by its name. */
+export const storedGroups = (rows: readonly ListedRow[]): StoredGroups =>
+  new Map(
+    Map.groupBy(rows, ({ group }) => group)
+      .entries()
+      .map(([name, own]) => [name, readGroupRows(rowOf(own, name, 'spec'), rowOf(own, name, 'status'))]),
   );
 
+export const groupsInForce = (stored: StoredGroups): FailoverGroup[] =>
+  [...stored.values()].flatMap((rows) => rows?.inForce?.group ?? []);
+
 /** Throws UnderstudyError if the group comes from Git, since the next fetch would undo the change. */
-export function checkNotFromGit(rows: readonly ListedRow[], name: string): void {
-  const source = readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.status.source;
+export function checkNotFromGit(stored: StoredGroups, name: string): void {
+  const source = stored.get(name)?.status.source;
   if (source?.file !== undefined)
     throw new UnderstudyError(
       'EditFailed',
@@ -55,10 +63,13 @@ export function checkNotFromGit(rows: readonly ListedRow[], name: string): void 
 
 /** Throws UnderstudyError if two groups would share a Redis, as they would after a group is renamed. */
 export function checkServersFree(inForce: readonly FailoverGroup[], groups: readonly FailoverGroup[]): void {
-  const names = groups.map(({ metadata }) => metadata.name);
-  const stored = inForce.filter(({ metadata }) => !names.includes(metadata.name));
+  const names = new Set(groups.map(({ metadata }) => metadata.name));
+  const rivalOf = firstSharingRedis([
+    ...inForce.filter(({ metadata }) => !names.has(metadata.name)),
+    ...groups,
+  ]);
   for (const group of groups) {
-    const other = [...stored, ...groups].find((one) => one !== group && hasSameRedis(one, group));
+    const other = rivalOf(group);
     if (other !== undefined)
       throw new UnderstudyError(
         'GroupInvalid',

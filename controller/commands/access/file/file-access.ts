@@ -13,7 +13,7 @@ import { isControllerHung, isControllerRunning } from '../../../adapters/stores/
 import { findStateDir, recordFileOf, unrenamedRecord } from '../../../adapters/stores/file/find-state.ts';
 import { hashOf } from '../../../adapters/stores/file/group-record.ts';
 import { preparedDraftOf } from '../../../adapters/stores/file/prepared-drafts.ts';
-import { changeRequest } from '../../../adapters/stores/file/request-files.ts';
+import { changeRequest, mergeStoredRequests } from '../../../adapters/stores/file/request-files.ts';
 import { knownStateDirs } from '../../../adapters/stores/file/state-dir.ts';
 import { withFullDisk } from '../../../adapters/stores/file/state-disk.ts';
 import { statusFileOf } from '../../../adapters/stores/file/status-file.ts';
@@ -22,7 +22,7 @@ import type {
   GroupAccess,
   GroupChoice,
   ListedDocument,
-  Listing,
+  OpenListing,
   RecordedStatus,
   SpecEdit,
 } from '../../../ports/group-access.ts';
@@ -30,16 +30,32 @@ import { fileAdvice, gitAdvice } from '../../../serve/render/controller-advice.t
 import { withFreezeCheck } from '../frozen-controller.ts';
 import { editGroupFile } from './edit-group-file.ts';
 import { firstPasswordFile } from './first-password-file.ts';
-import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-document.ts';
+import {
+  documentOf,
+  emptyFolderText,
+  type GroupDocument,
+  type OptionsOfFile,
+  optionsHere,
+  readDocuments,
+  readGroup,
+  validAmong,
+} from './group-document.ts';
 import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
 
 /** Opens a group in a YAML file for a CLI command. Throws UnderstudyError. */
 export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
-  const { path, file, folder, group } = await readGroup(choice);
+  return accessTo(await readGroup(choice), choice, await optionsHere());
+}
+
+async function accessTo(
+  { path, file, folder, group }: GroupDocument,
+  choice: GroupChoice,
+  optionsOf: OptionsOfFile,
+): Promise<GroupAccess> {
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   const access: GroupAccess = {
-    ...(await baseAccess(file, path, group.metadata.name)),
+    ...baseAccess(file, path, optionsOf(file, group.metadata.name)),
     ...((await followsGit(group, file, choice.stateDir)) && { controllerAdvice: gitAdvice(path) }),
     group,
     secrets,
@@ -52,6 +68,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     request: async (annotation, edit) => {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },
+    withRequests: (other) => mergeStoredRequests(file, other, choice.stateDir),
     writableSecret: (source) => writableFile(source, folder),
     firstPassword: () => firstPasswordFile(access),
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
@@ -73,28 +90,39 @@ async function followsGit(
   return status.source !== undefined || status.conditions === undefined;
 }
 
-export async function listFiles(choice: GroupChoice): Promise<Listing> {
+export async function listFiles(choice: GroupChoice): Promise<OpenListing> {
   const path = resolve(choice.file);
-  const listed = (await readDocuments(path)).documents.map(async ({ file, parsed }) =>
-    withFreezeCheck({
-      ...(await baseAccess(file, path, parsed.ok ? parsed.group.metadata.name : undefined)),
-      parsed,
-      record: () => readRecordedStatus(file, choice.stateDir),
-    }),
-  );
-  const documents = await Promise.all(listed);
-  return { location: path, whenEmpty: documents.length === 0 ? await emptyFolderText(path) : '', documents };
+  const [{ isFolder, documents }, optionsOf] = [await readDocuments(path), await optionsHere()];
+  const byName = Map.groupBy(validAmong(documents), ({ group }) => group.metadata.name);
+  return {
+    location: path,
+    whenEmpty: documents.length === 0 ? await emptyFolderText(path) : '',
+    documents: documents.map(({ file, parsed }) =>
+      withFreezeCheck({
+        ...baseAccess(file, path, optionsOf(file, parsed.ok ? parsed.group.metadata.name : undefined)),
+        parsed,
+        record: () => readRecordedStatus(file, choice.stateDir),
+      }),
+    ),
+    open: async (name) => {
+      const [found, second] = byName.get(name) ?? [];
+      // `openFileGroup` explains why a name is missing or ambiguous.
+      if (found === undefined || second !== undefined) return openFileGroup({ ...choice, group: name });
+      return accessTo(await documentOf(choice, isFolder, found), choice, optionsOf);
+    },
+    close: () => undefined,
+  };
 }
 
 /** Builds the part of `GroupAccess` that needs no valid spec. `path`: what --file names. */
-async function baseAccess(
+function baseAccess(
   file: string,
   path: string,
-  name: string | undefined,
-): Promise<Omit<ListedDocument, 'parsed' | 'record'>> {
+  commandOptions: readonly string[],
+): Omit<ListedDocument, 'parsed' | 'record'> {
   return {
     location: file,
-    commandOptions: await optionsHere(file, name),
+    commandOptions,
     controllerAdvice: fileAdvice(path),
     isControllerRunning: () => hasLocalController(file),
     isUnresponsive: () => onFileOrFolder(file, isControllerHung),

@@ -18,7 +18,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { ParsedFile } from '../file-checks.ts';
 import { missingGroupAdvice, pathError } from './missing-group.ts';
 
-interface GroupDocument {
+export interface GroupDocument {
   /** What --file names: the file, or the folder that it is in. */
   readonly path: string;
   readonly file: string;
@@ -26,33 +26,54 @@ interface GroupDocument {
   readonly group: FailoverGroup;
 }
 
-/** The arguments that select the group of a file, in a command that is pasted into this shell. */
-export async function optionsHere(file: string, name: string | undefined): Promise<readonly string[]> {
+/** Gives the arguments that select the group of a file, in a command that is pasted into this shell. */
+export type OptionsOfFile = (file: string, name: string | undefined) => readonly string[];
+
+export async function optionsHere(): Promise<OptionsOfFile> {
   const usualPath = defaultPath();
-  if (name === undefined || dirname(file) !== usualPath) return optionsForFile(file, usualPath);
-  const files = await groupFilesIn(usualPath).catch((): string[] => []);
-  return optionsForFile(file, usualPath, files.includes(file) ? optionsAmong(files.length, name) : undefined);
+  const files = new Set(await groupFilesIn(usualPath).catch((): string[] => []));
+  return (file, name) =>
+    optionsForFile(
+      file,
+      usualPath,
+      name !== undefined && files.has(file) ? optionsAmong(files.size, name) : undefined,
+    );
 }
 
 /** Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line. */
 export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   const path = resolve(choice.file);
   const { isFolder, documents } = await readDocuments(path);
-  const good = documents.flatMap(({ file, parsed }) => (parsed.ok ? [{ file, group: parsed.group }] : []));
   const wanted = choice.group;
-  const matching = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
+  const matching = validAmong(documents).filter(
+    ({ group }) => wanted === undefined || group.metadata.name === wanted,
+  );
   const [found, second] = matching;
   if (found === undefined) throw await notFoundError(path, documents, wanted);
   if (second !== undefined) throw notUnique(path, matching);
   // An invalid file may hold the group that the operator means.
   for (const { file, parsed } of wanted === undefined ? documents : [])
     if (!parsed.ok && (await mayBeGroup(file, choice))) throw ambiguous(path, documents, found.group);
-  return {
-    path,
-    file: found.file,
-    group: await mergeStoredRequests(found.file, found.group, choice.stateDir),
-    folder: isFolder ? path : dirname(path),
-  };
+  return documentOf(choice, isFolder, found);
+}
+
+interface ValidFile {
+  readonly file: string;
+  readonly group: FailoverGroup;
+}
+
+export const validAmong = (documents: readonly ParsedFile[]): ValidFile[] =>
+  documents.flatMap(({ file, parsed }) => (parsed.ok ? { file, group: parsed.group } : []));
+
+/** Adds its stored requests to the group of a file. */
+export async function documentOf(
+  choice: GroupChoice,
+  isFolder: boolean,
+  { file, group }: ValidFile,
+): Promise<GroupDocument> {
+  const path = resolve(choice.file);
+  const folder = isFolder ? path : dirname(path);
+  return { path, file, folder, group: await mergeStoredRequests(file, group, choice.stateDir) };
 }
 
 /** False for a stray file, such as another program's data, that no controller has used. */
@@ -68,11 +89,16 @@ async function mayBeGroup(file: string, { stateDir }: GroupChoice): Promise<bool
 export async function readDocuments(
   path: string,
 ): Promise<{ isFolder: boolean; documents: readonly ParsedFile[] }> {
+  const { isFolder, files } = await filesAt(path);
+  const documents = files.map(async (file) => ({ file, parsed: await readGroupFile(file) }));
+  return { isFolder, documents: await Promise.all(documents) };
+}
+
+/** Lists the YAML files that the path names. Throws UnderstudyError when there is nothing to read. */
+export async function filesAt(path: string): Promise<{ isFolder: boolean; files: readonly string[] }> {
   try {
     const isFolder = (await stat(path)).isDirectory();
-    const files = isFolder ? await groupFilesIn(path) : [path];
-    const documents = files.map(async (file) => ({ file, parsed: await readGroupFile(file) }));
-    return { isFolder, documents: await Promise.all(documents) };
+    return { isFolder, files: isFolder ? await groupFilesIn(path) : [path] };
   } catch (cause) {
     throw await pathError(path, cause);
   }
@@ -109,7 +135,7 @@ function ambiguous(path: string, documents: readonly ParsedFile[], valid: Failov
   return new UnderstudyError('GroupInvalid', [...problemLines(documents), advice].join('\n'));
 }
 
-function notUnique(path: string, found: readonly { file: string; group: FailoverGroup }[]): UnderstudyError {
+function notUnique(path: string, found: readonly ValidFile[]): UnderstudyError {
   const names = found.map(({ group }) => group.metadata.name);
   const message =
     new Set(names).size === 1

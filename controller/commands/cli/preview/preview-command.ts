@@ -7,6 +7,7 @@ import type { GroupChoice } from '../../../ports/group-access.ts';
 import { obstaclesOf } from '../../../ports/kept-decisions.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
 import type { CommandOutcome, OutputOptions } from '../outcome.ts';
 import { actionDocument } from '../status/plan-command.ts';
 import type { Terminal } from '../terminal.ts';
@@ -18,7 +19,7 @@ export async function previewCommand(
   path: string,
   options: GroupChoice & OutputOptions & { readonly failOnDisruption?: boolean },
 ): Promise<CommandOutcome> {
-  const previews = await previewGroups(path, options);
+  const previews = await previewWithProgress(terminal, path, options);
   const summary = summaryOf(previews.flatMap(({ disruptions }) => disruptions));
   const needsSetup = previews.some(({ setup }) => setup !== undefined);
   if (options.json !== true) for (const one of previews) terminal.out(groupText(one, terminal));
@@ -27,6 +28,27 @@ export async function previewCommand(
     text: `This change is ${summary.disruptive ? '' : 'not '}disruptive.${needsSetup ? ' It needs setup.' : ''} Nothing was applied.`,
     document: { ...summary, needsSetup, groups: previews.map(groupDocument) },
   };
+}
+
+/** Progress is shown this often (ms), so a quick preview shows none. */
+const progressMs = 2_000;
+
+async function previewWithProgress(
+  terminal: Terminal,
+  path: string,
+  choice: GroupChoice,
+): Promise<GroupPreview[]> {
+  const progress = new LiveProgress(terminal);
+  let step = 'reading the groups';
+  const timer = setInterval(() => progress.step(step), progressMs);
+  try {
+    return await previewGroups(path, choice, (group, at, total) => {
+      step = `comparing ${group} (${at + 1} of ${total})`;
+    });
+  } finally {
+    clearInterval(timer);
+    progress.end();
+  }
 }
 
 const summaryOf = (disruptions: readonly Disruption[]) => ({

@@ -4,14 +4,17 @@ import { withMembers } from '../../../../reconcilers/facts/members.ts';
 import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
-import { changedFields, type FieldChange } from '../../../../reconcilers/preview/changed-fields.ts';
+import {
+  changedFields,
+  type FieldChange
+} from '../../../../reconcilers/preview/changed-fields.ts';
 import type { Disruption } from '../../../../reconcilers/preview/disruptions.ts';
 import { type Preview, preview } from '../../../../reconcilers/preview/preview.ts';
 import { overridesOf } from '../../../loop/pass/overrides.ts';
-import { hasSameRedis } from '../../../loop/pass/retire.ts';
-import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
+import type { GroupAccess, GroupChoice, ListedDocument, OpenListing } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { listDocuments, usingGroup } from '../../access/open-group.ts';
+import { whileOpen } from '../../../ports/while-open.ts';
+import { usingListing } from '../../access/open-group.ts';
 import {
   asIfStored,
   checkStorable,
@@ -19,6 +22,7 @@ import {
   type ProposedGroup,
   readProposed,
 } from '../../access/proposed-group.ts';
+import { firstSharingRedis } from '../../access/shared-servers.ts';
 import { knowsLessThanController, reliableProbe } from '../../operations/probe.ts';
 
 export interface GroupPreview extends Preview {
@@ -27,11 +31,18 @@ export interface GroupPreview extends Preview {
   readonly fields: readonly FieldChange[];
 }
 
+/** Called before each group is compared. `at` counts from 0. */
+export type OnGroup = (group: string, at: number, total: number) => void;
+
 const noChanges = { fields: [], disruptions: [], notes: [] };
 const nameOf = ({ group }: { readonly group: FailoverGroup }): string => group.metadata.name;
 
 /** Compares the groups at `path` with those of the chosen store, by name. Throws UnderstudyError. */
-export async function previewGroups(path: string, choice: GroupChoice): Promise<GroupPreview[]> {
+export async function previewGroups(
+  path: string,
+  choice: GroupChoice,
+  onGroup?: OnGroup,
+): Promise<GroupPreview[]> {
   const { isFolder, groups } = await readProposed(path, choice);
   const chosen = groups.filter((one) => nameOf(one) === (choice.group ?? nameOf(one)));
   if (chosen.length === 0)
@@ -39,36 +50,60 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
       'GroupInvalid',
       `${path} has no group ${choice.group}, only ${groups.map(nameOf).join(', ')}.`,
     );
-  const { documents } = await listDocuments({ ...choice, group: undefined });
-  if (isInFiles(choice)) await checkNotInForce(groups, documents);
-  const stored = documents.flatMap(({ parsed, record }) =>
-    parsed.ok ? [{ group: parsed.group, record }] : [],
-  );
-  const absent = stored.filter((one) => !groups.map(nameOf).includes(nameOf(one)));
-  const previews: GroupPreview[] = [];
-  for (const proposed of chosen) {
-    // An invalid document may be this group's, so it must not pass for a new one.
-    const mayExist = stored.map(nameOf).includes(nameOf(proposed)) || stored.length < documents.length;
-    const other = [...absent, ...groups].find(
-      (one) => one !== proposed && hasSameRedis(one.group, proposed.group),
+  return usingListing({ ...choice, group: undefined }, async (listing) => {
+    if (isInFiles(choice)) await checkNotInForce(groups, listing.documents);
+    const proposedNames = new Set(groups.map(nameOf));
+    const stored = listing.documents.flatMap(({ parsed, record }) =>
+      parsed.ok ? [{ group: parsed.group, record }] : [],
     );
-    const result = mayExist
-      ? await usingGroup({ ...choice, group: nameOf(proposed) }, (access) =>
+    const absent = stored.filter((one) => !proposedNames.has(nameOf(one)));
+    const comparison: Comparison = {
+      choice,
+      listing,
+      storedNames: new Set(stored.map(nameOf)),
+      hasInvalid: stored.length < listing.documents.length,
+      proposedNames,
+      rivalOf: firstSharingRedis([...absent, ...groups].map(({ group }) => group)),
+    };
+    const previews: GroupPreview[] = [];
+    for (const [at, proposed] of chosen.entries()) {
+      onGroup?.(nameOf(proposed), at, chosen.length);
+      previews.push(await previewGroup(comparison, proposed));
+    }
+    if (isFolder && choice.group === undefined)
+      for (const one of absent)
+        previews.push(
+          previewAbsent(nameOf(one), isInFiles(choice) && (await one.record()).status.source === undefined),
+        );
+    return previews;
+  });
+}
+
+interface Comparison {
+  readonly choice: GroupChoice;
+  readonly listing: OpenListing;
+  readonly storedNames: ReadonlySet<string>;
+  readonly hasInvalid: boolean;
+  readonly proposedNames: ReadonlySet<string>;
+  /** Finds a group that would share a Redis with this one: one that is no longer proposed, or else a proposed one. */
+  readonly rivalOf: (group: FailoverGroup) => FailoverGroup | undefined;
+}
+
+async function previewGroup(comparison: Comparison, proposed: ProposedGroup): Promise<GroupPreview> {
+  const { choice, listing, storedNames, hasInvalid, proposedNames, rivalOf } = comparison;
+  const rival = rivalOf(proposed.group);
+  // An invalid document may be this group's, so it must not pass for a new one.
+  const result =
+    storedNames.has(nameOf(proposed)) || hasInvalid
+      ? await whileOpen(await listing.open(nameOf(proposed)), (access) =>
           previewEdit(choice, access, proposed),
         )
-      : previewNew(proposed, absent.find((one) => one === other)?.group);
-    const obstacles = [
-      ...(other === undefined ? [] : [sharedRedis(nameOf(other))]),
-      ...(await rejections(choice, proposed)),
-    ];
-    previews.push({ ...result, disruptions: [...result.disruptions, ...obstacles] });
-  }
-  if (isFolder && choice.group === undefined)
-    for (const one of absent)
-      previews.push(
-        previewAbsent(nameOf(one), isInFiles(choice) && (await one.record()).status.source === undefined),
-      );
-  return previews;
+      : previewNew(proposed, rival && !proposedNames.has(rival.metadata.name) ? rival : undefined);
+  const obstacles = [
+    ...(rival === undefined ? [] : [sharedRedis(rival.metadata.name)]),
+    ...(await rejections(choice, proposed)),
+  ];
+  return { ...result, disruptions: [...result.disruptions, ...obstacles] };
 }
 
 /** Throws UnderstudyError if a proposed file is the one in force: compared with itself, it would pass every check. */
@@ -76,11 +111,11 @@ async function checkNotInForce(
   groups: readonly ProposedGroup[],
   documents: readonly ListedDocument[],
 ): Promise<void> {
-  const inForce = await Promise.all(
-    documents.map(({ location }) => realpath(location).catch(() => location)),
+  const inForce = new Set(
+    await Promise.all(documents.map(({ location }) => realpath(location).catch(() => location))),
   );
   for (const { file } of groups)
-    if (inForce.includes(await realpath(file)))
+    if (inForce.has(await realpath(file)))
       throw new UnderstudyError(
         'BadUsage',
         `${file} would be compared with itself. Preview a copy, and name the running group with --file, --database-from or --namespace.`,
@@ -90,7 +125,12 @@ async function checkNotInForce(
 function previewNew(proposed: ProposedGroup, previous: FailoverGroup | undefined): GroupPreview {
   const group = nameOf(proposed);
   if (previous !== undefined)
-    return { ...noChanges, group, change: 'renamed', fields: changedFields(previous, proposed.group) };
+    return {
+      ...noChanges,
+      group,
+      change: 'renamed',
+      fields: changedFields(previous, proposed.group),
+    };
   const message =
     'The controller would take over nodes that were not probed. It may change their roles, and stops their programs on every standby.';
   return { ...noChanges, group, change: 'new', disruptions: [{ kind: 'group', when: 'now', message }] };

@@ -4,9 +4,15 @@ import { commitText, gitOriginOf } from '../../../../crd/git-source.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { changesForSetup, setupAdvice } from '../../../../reconcilers/preview/needed-setup.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
-import { type GroupAccess, type GroupChoice, withMethods } from '../../../ports/group-access.ts';
+import {
+  type GroupAccess,
+  type GroupChoice,
+  type Listing,
+  withMethods,
+} from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { listDocuments, usingGroup } from '../../access/open-group.ts';
+import { whileOpen } from '../../../ports/while-open.ts';
+import { listDocuments, usingGroup, usingListing } from '../../access/open-group.ts';
 import { missingGroup, type SyncResult, syncFinding } from '../../git/source-findings.ts';
 import { followStatus } from '../../operations/follow-status.ts';
 import { moveStep } from '../../operations/move-verdict.ts';
@@ -38,7 +44,7 @@ export async function syncCommand(
     // A request is stored on a group, and any group will do.
     const group = await firstGroup(options, say);
     return await usingGroup({ ...options, group }, async (access) => {
-      const before = await storedSpecs(options);
+      const before = specsIn(await listDocuments({ ...options, group: undefined }));
       const result = await fetchNow(access, options, say);
       if ('code' in result) return result;
       if (result.kind === 'applied') return followGroups(result, options, say, before);
@@ -50,14 +56,10 @@ export async function syncCommand(
   }
 }
 
-async function storedSpecs(choice: GroupChoice): Promise<ReadonlyMap<string, FailoverGroupSpec>> {
-  const { documents } = await listDocuments({ ...choice, group: undefined });
+function specsIn({ documents }: Listing): ReadonlyMap<string, FailoverGroupSpec> {
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group : []));
   return new Map(groups.map(({ metadata, spec }) => [metadata.name, spec]));
 }
-
-const groupNames = async (choice: GroupChoice): Promise<string[]> =>
-  choice.group === undefined ? [...(await storedSpecs(choice)).keys()] : [choice.group];
 
 /** How long to wait for the first group. A controller without one fetches every few seconds. */
 const firstCommitSeconds = 20;
@@ -65,7 +67,8 @@ const firstCommitSeconds = 20;
 async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<string> {
   const deadline = performance.now() + Math.min(options.timeout, firstCommitSeconds) * 1000;
   do {
-    const [name] = await groupNames(options);
+    const [name] =
+      options.group === undefined ? specsIn(await listDocuments(options)).keys() : [options.group];
     if (name !== undefined) return name;
     say('waiting for the first good commit');
     await delay(500);
@@ -107,14 +110,17 @@ async function followGroups(
   before: ReadonlyMap<string, FailoverGroupSpec>,
 ): Promise<CommandOutcome> {
   const outcomes: (CommandOutcome & { readonly group: string })[] = [];
-  for (const group of await groupNames(options)) {
-    const end = await usingGroup({ ...options, group }, async (access) => {
-      if (committed.includes(group)) return followGroup(access, options, say, before.get(group));
-      const { reason, message } = missingGroup(group, (await access.record()).status.source?.path);
-      return failed(message, { reason });
-    });
-    outcomes.push({ ...end, group });
-  }
+  const inCommit = new Set(committed);
+  await usingListing(options, async (listing) => {
+    for (const group of options.group === undefined ? specsIn(listing).keys() : [options.group]) {
+      const end = await whileOpen(await listing.open(group), async (access) => {
+        if (inCommit.has(group)) return followGroup(access, options, say, before.get(group));
+        const { reason, message } = missingGroup(group, (await access.record()).status.source?.path);
+        return failed(message, { reason });
+      });
+      outcomes.push({ ...end, group });
+    }
+  });
   const firstFailure = outcomes.find(({ code }) => code !== ExitCode.done) ?? done('');
   return {
     code: firstFailure.code,

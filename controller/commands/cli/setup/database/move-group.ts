@@ -13,7 +13,12 @@ import {
 } from '../../../../adapters/stores/postgres/stored-groups.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { DatabaseView, usingTable } from '../../../access/database/database-view.ts';
-import { checkPortable, checkServersFree, groupsInForce } from '../../../access/database/document-checks.ts';
+import {
+  checkPortable,
+  checkServersFree,
+  groupsInForce,
+  storedGroups,
+} from '../../../access/database/document-checks.ts';
 import { deleteState } from '../../../access/file/file-access.ts';
 import { usingGroup } from '../../../access/open-group.ts';
 import { type Change, thisMachine } from '../changes.ts';
@@ -39,7 +44,7 @@ export async function checkMoveIn(
       `The service also manages ${other.file}, and it uses either files or a database. Nothing was changed. Remove that group first, and set it up again afterwards: ${operatorCommand({}, 'teardown', '--group', other.group.metadata.name)}`,
     );
   await usingTable(database, (table) => table.checkCreatable());
-  checkServersFree(groupsInForce(await usingTable(database, rowsIfAny)), [group]);
+  checkServersFree(groupsInForce(storedGroups(await usingTable(database, rowsIfAny))), [group]);
   const view = await DatabaseView.open(database);
   view.close();
   const leader = view.leader(group.metadata.name);

@@ -140,7 +140,8 @@ export class DatabaseStage {
   apply(name: string, spec: object): Promise<unknown> {
     const document = stringify(groupManifest(name, spec));
     return usingTable(this.file, async (table) => {
-      if (parseFailoverGroup(document, name).ok) return applyDocument(table, document);
+      const parsed = parseFailoverGroup(document, name);
+      if (parsed.ok) return table.listOrCreate().then(() => applyDocument(table, document, parsed.group));
       return changeSpec(table, name, (value) => ({ ...value, document, generation: value.generation + 1 }));
     });
   }
