@@ -16,6 +16,15 @@ export const changedFields = (live: FailoverGroup, next: FailoverGroup): FieldCh
   ...differences('spec', live.spec, next.spec),
 ];
 
+/** The group with only the annotations that `file` sets. The others are requests of commands, and no part of a review. */
+export function withAnnotationsOf(file: FailoverGroup, group: FailoverGroup): FailoverGroup {
+  const { annotations: inFile = {} } = file.metadata;
+  const shared = Object.entries(group.metadata.annotations ?? {}).filter(([name]) =>
+    Object.hasOwn(inFile, name),
+  );
+  return { ...group, metadata: { ...group.metadata, annotations: Object.fromEntries(shared) } };
+}
+
 const ownAnnotations = ({ metadata: { annotations = {} } }: FailoverGroup): object =>
   Object.fromEntries(Object.entries(annotations).filter(([name]) => isOwnAnnotation(name)));
 

@@ -6,7 +6,8 @@ import type { Situation } from '../../../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import {
   changedFields,
-  type FieldChange
+  type FieldChange,
+  withAnnotationsOf,
 } from '../../../../reconcilers/preview/changed-fields.ts';
 import type { Disruption } from '../../../../reconcilers/preview/disruptions.ts';
 import { type Preview, preview } from '../../../../reconcilers/preview/preview.ts';
@@ -129,7 +130,7 @@ function previewNew(proposed: ProposedGroup, previous: FailoverGroup | undefined
       ...noChanges,
       group,
       change: 'renamed',
-      fields: changedFields(previous, proposed.group),
+      fields: changedFields(withAnnotationsOf(proposed.group, previous), proposed.group),
     };
   const message =
     'The controller would take over nodes that were not probed. It may change their roles, and stops their programs on every standby.';
@@ -166,7 +167,7 @@ async function previewEdit(
 ): Promise<GroupPreview> {
   const next = await asIfStored(choice, access, proposed);
   const [group, fields] = [nameOf(proposed), changedFields(access.group, next)];
-  const kept = changedFields(proposed.group, next).map(
+  const kept = changedFields(proposed.group, withAnnotationsOf(proposed.group, next)).map(
     ({ field, to }) =>
       `${field} would be ${JSON.stringify(to) ?? 'unset'}, because a command has changed it.`,
   );

@@ -4,8 +4,9 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { changeRequest } from '../../../../controller/adapters/stores/file/request-files.ts';
 import { asIfApplied } from '../../../../controller/commands/access/proposed-group.ts';
-import { holdAnnotation } from '../../../../crd/annotations.ts';
+import { holdAnnotation, retryLoginsAnnotation } from '../../../../crd/annotations.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { jsonOf } from '../access/synced-group.ts';
 import { GroupStage } from './group-stage.ts';
@@ -31,6 +32,19 @@ test('preview compares a changed file with the running group', async (t) => {
     assert.partialDeepStrictEqual(await groupsOf(`${live}  paused: false # why\n`, 0), [
       { change: 'unchanged' },
     ]);
+  });
+
+  await t.test("a command's annotation is shown only if the file sets it too", async () => {
+    const time = new Date().toISOString();
+    await changeRequest(stage.file, retryLoginsAnnotation, () => time);
+    for (const text of [live, moved]) {
+      await writeFile(join(folder, 'group.yaml'), text);
+      assert.doesNotMatch((await stage.command('preview', folder)).out, /annotations/);
+    }
+    await changeRequest(stage.file, holdAnnotation, () => 'other.service');
+    const held = live.replace('metadata:', `metadata:\n  annotations: { ${holdAnnotation}: bot.service }`);
+    assert.match(JSON.stringify(await groupsOf(held, 3)), /hold would be [^ ]*bot.service, other.service/);
+    await changeRequest(stage.file, holdAnnotation, () => '');
   });
 
   await t.test('a move fails only with the flag, and is not made', async () => {
