@@ -15,6 +15,8 @@ import { benchCrash } from './crash.ts';
 import { benchDistance } from './distance.ts';
 import { benchDocker } from './docker.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
+import { type AclBenchOptions, aclShapes, benchAclUsers } from './growth/acl-users.ts';
+import { benchPreview } from './growth/preview.ts';
 import { benchHandover } from './handover.ts';
 import { benchHeap } from './heap.ts';
 import { benchPatches } from './kubernetes/patches.ts';
@@ -328,6 +330,32 @@ function program(): Command {
     .action(async (flags: { passes: number; json?: boolean }) =>
       print(await benchHeap(flags.passes, report), flags),
     );
+  bench
+    .command('acl-users')
+    .description('a switchover with many ACL users that differ between the nodes, beside one with none')
+    .option('--users <number>', 'how many', positiveInteger, 2_000)
+    .option('--nodes <number>', 'how many, up to 5', positiveInteger, 2)
+    .option('--runs <number>', 'switchovers per shape', positiveInteger, 5)
+    .addOption(
+      new Option('--shape <name...>', 'how the users differ')
+        .choices(Object.keys(aclShapes))
+        .default(Object.keys(aclShapes)),
+    )
+    .action(async (flags: AclBenchOptions & Flags) => {
+      const result = await benchAclUsers(flags, contest);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
+    });
+  bench
+    .command('preview')
+    .description('preview of a folder of groups, beside validate')
+    .option('--groups <number>', 'how many', positiveInteger, 100)
+    .option('--runs <number>', 'runs of each', positiveInteger, 5)
+    .action(async (flags: Flags & { groups: number }) => {
+      const result = await benchPreview(flags);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
+    });
   bench
     .command('startup')
     .description('understudy --version from the bundle, beside node -e 0')
