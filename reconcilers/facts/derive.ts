@@ -17,6 +17,7 @@ import {
 import { isResponsive, knownFence } from './power-fence.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
 import { heldUnits } from './programs/held-units.ts';
+import { recordedAsUncontained, stopsInDoubtOn } from './programs/uncontained.ts';
 import { followedNode } from './replication/followed-node.ts';
 import { integrityAfter, type KnownIntegrity } from './replication/integrity.ts';
 import { integrityFromRecord } from './replication/integrity-record.ts';
@@ -127,6 +128,7 @@ function fromProbe(
     followed.role === 'primary' &&
     (hearsPrimary || isIdle(replica, followed)) &&
     isInSync(replica, followed, group.failover);
+  const active = activeUnits(host, group);
   // safeguard: role-on-disk
   return {
     name,
@@ -155,7 +157,9 @@ function fromProbe(
     integrity: undefined,
     hasOutsideReplica: false,
     startsInOldRole: data === undefined || startsAs === undefined ? undefined : !isItsRole(startsAs, data),
-    activeUnits: activeUnits(host, group),
+    activeUnits: active,
+    stopsInDoubt: stopsInDoubtOn(host, active),
+    uncontainedUnits: [],
     memory: {},
     recorded: undefined,
     powerFence: undefined,
@@ -235,6 +239,8 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
   const transition = status.transition;
   const powerFence = node.spec?.fence && knownFence(name, group);
   const wasOutside = data === undefined && recorded?.outsideReplica === true;
+  const off = proofOfPowerOff(node, powerFence, group);
+  const mayRunUnseen = node.host.state !== 'answers' && off === undefined;
   return {
     ...node,
     hasOutsideReplica: primary === undefined ? wasOutside : node.hasOutsideReplica,
@@ -243,7 +249,8 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
     powerFence,
     fence: status.fences?.find((fence) => fence.node === name),
     lastSeen: memory.lastSeen ?? (transition?.from === name ? transition.lastSeen : undefined),
-    off: proofOfPowerOff(node, powerFence, group),
+    off,
+    uncontainedUnits: mayRunUnseen ? recordedAsUncontained(recorded, group.spec) : [],
   };
 }
 

@@ -72,6 +72,10 @@ export interface NodeFacts {
   readonly startsInOldRole: boolean | undefined;
   /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
+  /** Those of `activeUnits` that have ended, while their programs may still run in a container. They start nowhere. */
+  readonly stopsInDoubt: readonly string[];
+  /** While its host is unreachable: the units that may run there even after its lease has expired. */
+  readonly uncontainedUnits: readonly string[];
   readonly memory: NodeMemory;
   /** The node's entry in `status.nodes`. */
   readonly recorded: NodeStatus | undefined;

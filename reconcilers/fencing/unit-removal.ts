@@ -42,13 +42,14 @@ const workingCopies = ({ spec, nodes }: GroupFacts): { name: string; node: NodeF
     nodes.filter((node) => mayWorkOn(node, name)).map((node) => ({ name, node })),
   );
 
-/** The new programs that must not start yet. */
-export function waitingSuccessors(group: GroupFacts): string[] {
-  if (workingCopies(group).length === 0) return [];
-  return listedUnits(group.spec)
+const newPrograms = (group: GroupFacts): string[] =>
+  listedUnits(group.spec)
     .map(({ name }) => name)
     .filter((name) => !isAddressUnit(name) && !isKnown(group, name));
-}
+
+/** The new programs that must not start yet. */
+export const waitingSuccessors = (group: GroupFacts): string[] =>
+  workingCopies(group).length === 0 ? [] : newPrograms(group);
 
 /** Reports a program that has left the spec, and may still be working. */
 export function removedUnitFinding(group: GroupFacts): Finding | undefined {
@@ -56,7 +57,7 @@ export function removedUnitFinding(group: GroupFacts): Finding | undefined {
   if (copy === undefined) return undefined;
   const { name, node } = copy;
   const fact = `${name} has left spec.units, but has not stopped on ${node.name}.`;
-  const successors = waitingSuccessors(group).join(', ');
+  const successors = newPrograms(group).join(', ');
   const more = successors === '' ? undefined : `Until it has, ${successors} will not start.`;
   const view = unitsOn(node.host).find((unit) => unit.name === name);
   if (view === undefined) {

@@ -10,9 +10,9 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { listedUnits } from '../facts/programs/removed-units.ts';
+import { uncontainedState } from '../facts/programs/uncontained.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { stopsInDoubtOn, uncontainedOn, uncontainedState } from './uncontained-units.ts';
 
 interface UnmanagedUnit {
   readonly name: string;
@@ -56,8 +56,8 @@ function unmanagedOn({ host, off, recorded }: NodeFacts, spec: FailoverGroupSpec
 export function unitsOutOfReach(group: GroupFacts, node: NodeFacts): readonly string[] {
   const { spec, nodes } = group;
   const uncontained = othersThan(nodes, node).flatMap((other) => [
-    ...uncontainedOn(other, group),
-    ...stopsInDoubtOn(other),
+    ...other.uncontainedUnits,
+    ...other.stopsInDoubt,
   ]);
   const running = othersThan(nodes, node).flatMap((other) =>
     unmanagedOn(other, spec).filter((unit) => unit.mayRun),

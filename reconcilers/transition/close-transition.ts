@@ -9,7 +9,6 @@ import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { isResting } from '../facts/programs/unit-run.ts';
 import { instantOf, restamp, stamp } from '../facts/time/wall-clock.ts';
 import { isPowerOff } from '../fencing/fence-commands.ts';
-import { stopsInDoubtOn } from '../fencing/uncontained-units.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
@@ -79,8 +78,8 @@ function belongsToChange(group: GroupFacts, action: Effect): boolean {
   if (action.kind === 'repoint') return action.wasPrimary;
   if (action.kind === 'stopUnits') {
     // A stop that is in doubt may be repeated for hours.
-    const inDoubt = stopsInDoubtOn(nodeOf(group, action.node));
-    return action.units.some((unit) => !inDoubt.includes(unit));
+    const { stopsInDoubt } = nodeOf(group, action.node);
+    return action.units.some((unit) => !stopsInDoubt.includes(unit));
   }
   return action.kind === 'startUnits' || action.kind === 'persistRole';
 }

@@ -26,12 +26,7 @@ import { hostProblem } from '../../facts/why-unusable.ts';
 import { asSentence, paragraph, worded } from '../../facts/wording.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
-import {
-  stopsInDoubtOn,
-  whyStopInDoubt,
-  whyUncontained,
-  withoutStopsInDoubt,
-} from '../../fencing/uncontained-units.ts';
+import { whyStopInDoubt, whyUncontained, withoutStopsInDoubt } from '../../fencing/uncontained-units.ts';
 import { removedUnitFinding, waitingSuccessors } from '../../fencing/unit-removal.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
 import { whyNotRunUnits } from '../../primary/candidate.ts';
@@ -52,10 +47,9 @@ export const stopsBeforeStart = (group: GroupFacts, keep: NodeFacts): EffectOf<'
 
 /** Repeats the stops that are in doubt, on any node: a container on another machine ends only through its engine. */
 export const repeatedStops = ({ nodes }: GroupFacts): EffectOf<'stopUnits'>[] =>
-  nodes.flatMap((node) => {
-    const units = stopsInDoubtOn(node);
-    return units.length === 0 ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
-  });
+  nodes.flatMap(({ name, stopsInDoubt: units }) =>
+    units.length === 0 ? [] : [{ kind: 'stopUnits' as const, node: name, units }],
+  );
 
 /**
  * Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is undecided.
@@ -276,6 +270,8 @@ const filterNodeUnits = (node: NodeFacts, isWanted: UnitFilter): NodeFacts => {
   return {
     ...node,
     activeUnits: activeUnits?.filter(isWanted),
+    stopsInDoubt: node.stopsInDoubt.filter(isWanted),
+    uncontainedUnits: node.uncontainedUnits.filter(isWanted),
     host:
       host.state === 'answers' ? { ...host, units: host.units.filter(({ name }) => isWanted(name)) } : host,
   };
@@ -297,7 +293,7 @@ const withStoppedUnits = (node: NodeFacts): NodeFacts => {
   const { host } = node;
   if (host.state !== 'answers') return node;
   const units = host.units.map((unit) => ({ ...unit, state: 'stopped' as const }));
-  return { ...node, activeUnits: [], host: { ...host, units } };
+  return { ...node, activeUnits: [], stopsInDoubt: [], host: { ...host, units } };
 };
 
 /**
