@@ -4,7 +4,7 @@
 
 import type { GateFault } from '../../crd/status/gate-status.ts';
 import { firstAmong } from '../checklist.ts';
-import { runOn, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
@@ -42,9 +42,8 @@ function howToProve(group: GroupFacts, unit: string, fault: GateFault | undefine
     return say`first update ${node.name}, which cannot see that yet: ${installNode(group, node.name)}`;
   if (node.name !== group.status.currentPrimary)
     return say`let it start there once, as the primary's: ${understudy(group, 'switchover', node.name)}`;
-  if (node.spec?.local !== undefined)
-    return say`restart it on ${node.name}, with a short hold: ${understudy(group, 'hold', unit, '--for', '5s')}`;
-  return say`restart it on ${node.name}: ${runOn(node.name, 'systemctl', 'restart', unit)}`;
+  // `systemctl restart` may leave a container running, which then never reads its gate.
+  return say`restart it on ${node.name}, with a short hold: ${understudy(group, 'hold', unit, '--for', '5s')}`;
 }
 
 const whatHappened: Readonly<Record<GateFault['cause'], string>> = {

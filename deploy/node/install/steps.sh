@@ -1,5 +1,6 @@
 # The steps of an installation and of its removal, in order. A controller may act after any of them, so the conf grants
 # only what is in place: a unit is named warm after its gate is loaded, and leaves the conf before its drop-in is removed.
+# A new warm unit enters the conf only with its gate, so that its first start can prove that it reads it.
 
 put_conf() { # WARM UNIT...; WARM: the units that may be named warm, one a line
   local warm="$1" kind name
@@ -16,7 +17,7 @@ put_conf() { # WARM UNIT...; WARM: the units that may be named warm, one a line
 wanted_warm() { printf '%s' "$extras" | sed -n 's/^warm //p'; }
 
 install_all() { # REDISUNIT DATADIR UNIT...
-  local program key jobs
+  local program key jobs unit granted=''
   read_words "$@"
   shift 2
   for program in sudo visudo useradd flock systemd-run; do
@@ -46,7 +47,10 @@ install_all() { # REDISUNIT DATADIR UNIT...
   lock_group
   put_address
   stop_all_waiting "$(wanted_warm)"
-  put_conf "$(in_conf warm)" "$@"
+  for unit; do
+    if ! is_warm "$unit" || in_conf unit | grep -Fqx -- "$unit"; then granted="$granted $unit"; fi
+  done
+  put_conf "$(in_conf warm)" $granted
   jobs=$(jobs_of "$@")
   take_other_guards "$@" $jobs
   reload_units

@@ -25,7 +25,6 @@ const followedElsewhere: Readonly<Record<string, readonly [file: string, line: s
     'e2e/argo/cases/volumes.ts',
     'statefulset redis --cascade=orphan',
   ],
-  'warm-findings.ts: systemctl restart': ['e2e/lab/program-kinds.lab.ts', 'systemctl restart'],
   'switched-off.ts: *': ['e2e/scenarios/cases/hosts.ts', "followAdviceOf('NodeFoundOff'"],
 };
 
