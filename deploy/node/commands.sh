@@ -41,6 +41,7 @@ main() {
     containers)
       need_units "$@"
       allow_units "$@"
+      expect_own_redis
       tell_containers "$@"
       ;;
     reach) tell_reached 1 "$@" ;;

@@ -131,6 +131,9 @@ async function connectNode(
           units,
           redisUnit: redisUnitOf(spec, node.name),
           redis: address,
+          peerPorts: spec.nodes.flatMap((peer) =>
+            peer === node || peer.local === undefined ? [] : peer.redis.port,
+          ),
         });
   const fence = agentFenceOf(group, node, options.secrets) ?? bySsh?.fence(node);
   const hostLogin = local === undefined ? bySsh?.newLogin(node) : undefined;

@@ -118,8 +118,23 @@ remove_all() { # [REDISUNIT DATADIR UNIT...]
     say "stopped the watch of $group"
   fi
   [ -t 0 ] || release_redis
+  release_containers
   rm -rf "$run/terms" "$run/lease" "$run/login" "$run/ca" "$run/client.pem" "$run/last-start"
   remove_shared
+}
+
+# The units that are still active work on this node, since those that waited at a gate have been stopped.
+release_containers() {
+  local record policies="$root/var/lib/understudy/$group/restart-policies" engine_path
+  [ -d "$policies" ] || return 0
+  find_engine_path
+  set +f
+  set -- "$run"/containers/*
+  set -f
+  for record; do
+    ! systemd is-active --quiet -- "${record##*/}" || return_policies
+  done
+  tell_taken_policies "$@"
 }
 
 remove_group() {

@@ -4,7 +4,7 @@
 #   #container FIELD@;@...               a running container (list_containers in engine.sh)
 #   #own LINE, #taken LINE              a recorded container of this unit, or of another
 #   #elsewhere ID                       a container whose process is not on this machine
-#   #redis PID, #above-redis PID        a Redis server on this machine, or one of its ancestors
+#   ...                                 the lines of container-redis.awk
 #   #had NAME                           a container that the unit has had since it was last down
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
@@ -13,8 +13,8 @@
 # track_containers, and `main_began` is the BEGAN of the unit's main process.
 #
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
-# exec sessions follow. A recorded container has the POLICY "redis" if it has turned out to run Redis, and "replaced" if
-# a later run has started its successor. "#program ID" marks what the main process itself runs.
+# exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
+# do so, and "replaced" if a later run has started its successor. "#program ID" marks what the main process itself runs.
 # With task=first_call it prints the first command that runs something in a container instead.
 
 BEGIN {
@@ -31,8 +31,6 @@ $1 == "#container" { read_container(substr($0, 12)); next }
 $1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else recorded[$2] = 1; next }
 $1 == "#taken" { if (NF < 6) taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
-$1 == "#redis" { is_redis_process[$2] = 1; next }
-$1 == "#above-redis" { is_above_redis[$2] = 1; next }
 $1 == "#had" { had[$2] = 1; next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
@@ -57,14 +55,15 @@ END {
   began = unit_began; project = ""; folder = unit_folder
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; read_line(lines[l]) }
+  find_candidates()
   for (c = 1; c <= count; c++) {
     if (is_followed[c] && is_started[c]) owned[id[c]] = 1
-    if (runs_redis(c)) {
-      if (id[c] in recorded) print id[c], pid[c], name[c], "redis"
-    } else if (id[c] in owned || id[c] in recorded) {
-      print id[c], pid[c], name[c], (is_replaced(c) ? "replaced" : policy[c])
-      if (is_program[c]) print "#program", id[c]
-    } else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
+    if (id[c] in owned || id[c] in recorded) {
+      redis = foreign_redis(c)
+      print id[c], pid[c], name[c], (redis != "" ? redis : is_replaced(c) ? "replaced" : policy[c])
+      if (is_program[c] && redis == "") print "#program", id[c]
+    } else if (foreign_redis(c) == "group-redis") continue
+    else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
   }
 }
 
@@ -73,12 +72,6 @@ function own(c) {
   if (is_main_call()) is_program[c] = 1
 }
 function is_main_call() { return source == "main" || (source == "client" && client_began == main_began) }
-# Whoever starts Redis, it never stops with a program. But the container that ExecStart= itself runs is the program, even
-# if that has a private Redis among its processes.
-function runs_redis(c) {
-  if (has_redis_command[c]) return 1
-  return !(id[c] in is_elsewhere) && (pid[c] in is_redis_process || (pid[c] in is_above_redis && !is_run_by_unit[c]))
-}
 # True for a container of an earlier run, if this run has started another like it. A name would have prevented that.
 function is_replaced(c,    other) {
   if (id[c] in owned || unit_began == 0 || is_since(started[c], unit_began)) return 0
@@ -95,10 +88,12 @@ function read_container(line,    field, c) {
   id[c] = field[1]; pid[c] = field[3]; name[c] = field[2]
   gsub(/[^A-Za-z0-9_.-]/, "", name[c])
   policy[c] = field[4] ~ /^(always|unless-stopped|on-failure)$/ ? field[4] : "no"
+  if (policy[c] == "on-failure" && field[19] + 0 > 0) policy[c] = policy[c] ":" field[19] + 0
+  published[c] = plain(field[18])
   created[c] = seconds_of(field[5]); started[c] = seconds_of(field[6])
   image[c] = short_image(field[7]); arguments[c] = field[8] == "null" ? "" : plain(field[8])
   settings[c] = " " plain(field[9] " " field[10]); execs[c] = field[11] == "null" ? "" : plain(field[11])
-  has_redis_command[c] = (field[12] " " arguments[c]) ~ /^([^ ]+ )?([^ ]*\/)?(redis|valkey)-server( |$)/
+  is_redis_itself[c] = (field[12] " " arguments[c]) ~ /^([^ ]+ )?([^ ]*\/)?(redis|valkey)-server( |$)/
   projects[c] = field[13]; folders[c] = field[14]; files[c] = field[15]; service[c] = field[16]; is_one_off[c] = field[17] == "True"
   gsub(/ /, "?", folders[c])
 }

@@ -1,21 +1,27 @@
 # Records the containers that a unit has started, and stops them. A container is a child of its engine, so the end of
 # a unit's processes says nothing about it (docs/design/containers.md).
 #
-# The local host runs this file with only engine.sh, cgroups.sh and containers.sh. The caller must have turned off
-# globbing with `set -f`.
+# The local host runs this file with only engine.sh, cgroups.sh, restart-policies.sh and containers.sh. The caller must
+# have turned off globbing with `set -f`.
 #
-# Reads: $root; $policies, a folder that outlasts a reboot; and $record, the unit's folder, with these files:
+# $group_redis says how to recognise the group's Redis, as "PORTS REACH PID...". PORTS are the node's own and then those
+# of the group's other nodes on this machine, separated by commas, or "-". REACH is "loopback" if the other nodes use a
+# loopback address, and otherwise "network". The PIDs are those of Redis's unit.
+#
+# Reads: $root, $group_redis, and $record, the unit's folder, with these files:
 #   clients     the commands of the clients that were seen since the engine's last answer
 #   declared    the unit's own commands and scripts
 #   asked       the commands whose containers are known
 #   containers  a line "ID PID NAME [DOUBT [EXEC_IDS]]" for each of its running containers
 #   history     the lines "#had" and "#download" for container-owner.awk
+#   redis       the lines "#group-redis" for container-redis.awk
 #   programs    the IDs of the containers that its main process runs
 #   gateless    exists if those cannot find the unit's gate
 #   doubt       "KIND [NAME]", if a kill of the recorded processes may not end the program
 #   open        exists until the engine has confirmed that the stopped unit has no container
 
 container_owner() {
+  cat "$parts/units/container-redis.awk"
   cat "$parts/units/container-owner.awk"
 }
 open_record() { { [ -d "$record" ] || mkdir -p "$record"; } && true >"$record/open"; }
@@ -79,26 +85,18 @@ with_record() { # COMMAND...; if it fails, $why may have the reason
 # Updates the record from the engine's answer, and returns 1 without one. STATE is that of the unit: "working" if it
 # should run its containers, "down" if it has no process, and otherwise "busy".
 track_containers() { # STATE [MAINPID]
-  local commands listed found up main_began
+  local commands listed found up
   [ "$1" = working ] || rm -f "$record/gateless"
   # A stop may add to `clients` meanwhile.
   [ ! -e "$record/clients" ] || { mv -f "$record/clients" "$record/taken" && cat "$record/taken" >>"$record/pending"; }
   commands=$(sort -u "$record/pending" 2>/dev/null)
   listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
-  read -r up _ <"$root/proc/uptime"
-  main_began=$(sed 's/.*) //' "$root/proc/${2:-0}/stat" 2>/dev/null | cut -d' ' -f20)
-  found=$(
-    {
-      printf '%s\n' "$listed" | sed -n 's/^./#container &/p'
-      describe_processes "$listed"
-      list_recorded
-      cat "$record/history" "$record/declared"
-      printf '%s\n' "$commands"
-    } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$1" -v main_began="$main_began" "$(container_owner)"
-  ) || return 1
+  found=$(match_containers "$listed" "$commands" "$@") || return 1
+  printf '%s\n' "$found" | grep '^#group-redis ' >"$record/redis"
   printf '%s\n' "$found" | sed -n 's/^#program //p' >"$record/programs"
   found=$(printf '%s\n' "$found" | grep '^[^#]' | while read -r line; do adopt_container $line; done)
   found=$(keep_containers "$1" "$found" | sed '/^#/d')
+  read -r up _ <"$root/proc/uptime"
   note_history "$found" "$commands" "${up%.*}"
   printf '%s' "${found:+$found
 }" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
@@ -109,6 +107,20 @@ track_containers() { # STATE [MAINPID]
   rm -f "$record/pending" "$record/taken"
   [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open" "$record/history"
   note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"
+}
+# Prints the output of container-owner.awk, and changes nothing.
+match_containers() { # LISTED COMMANDS STATE [MAINPID]
+  local up main_began
+  read -r up _ <"$root/proc/uptime"
+  main_began=$(sed 's/.*) //' "$root/proc/${4:-0}/stat" 2>/dev/null | cut -d' ' -f20)
+  {
+    printf '%s\n' "$1" | sed -n 's/^./#container &/p'
+    describe_processes "$1"
+    describe_redis
+    list_recorded
+    cat "$record/redis" "$record/history" "$record/declared"
+    printf '%s\n' "$2"
+  } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" "$(container_owner)"
 }
 # The number of names is limited, since each container without a name gets a new one.
 note_history() { # FOUND COMMANDS UPTIME
@@ -159,21 +171,21 @@ note_no_answer() { # STATUS COMMANDS
 # Prints the container's line for the record. An engine applies a restart policy after a kill and after a reboot, when
 # the program may run elsewhere. So the policy moves from the engine to $policies.
 adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
-  local doubt='' id policy
+  local doubt='' policy
   if [ $# = 5 ]; then
     echo "$1 0 $3 shared $5"
     return
-  elif [ "$4" = redis ]; then
-    # It was recorded while its entry point ran. The line tells keep_containers to drop it.
-    { read -r id policy <"$policies/$3"; } 2>/dev/null && [ "$id" = "$1" ] &&
-      ask_engine 3 update --restart="$policy" "$1" >/dev/null && rm -f "$policies/$3"
-    echo "#$1 $2 $3"
+  elif [ "$4" = group-redis ] || [ "$4" = unknown-redis ]; then
+    # It may have been recorded while its entry point ran.
+    return_policy "$1" "$3"
+    # The first line tells keep_containers to drop it. The second has no process for the watchdog to kill.
+    if [ "$4" = group-redis ]; then echo "#$1 $2 $3"; else echo "$1 0 $3 redis"; fi
     return
   elif [ "$4" = replaced ]; then
     rm -f "$policies/$3"
     ask_engine 4 stop -t 1 "$1" >/dev/null && echo "#$1 $2 $3" && return
   elif [ "$4" != no ]; then
-    { mkdir -p "$policies" && echo "$1 $4" >"$policies/$3" && ask_engine 3 update --restart=no "$1" >/dev/null; } || doubt=' restarts'
+    take_policy "$1" "$3" "$4" || doubt=' restarts'
   fi
   is_container_process "$2" "$1" || doubt=' remote'
   echo "$1 $2 $3$doubt"
@@ -190,20 +202,13 @@ keep_containers() { # STATE FOUND
     fi
   done <"$record/containers"
 }
-restart_by_policy() { # ID NAME
-  local id policy code
-  { read -r id policy <"$policies/$2"; } 2>/dev/null && [ "$id" = "$1" ] || return 1
-  code=$(ask_engine 3 container inspect --format '{{.State.ExitCode}}' "$1") || return 1
-  [ "$policy $code" != 'on-failure 0' ] || return 1
-  ask_engine 3 start "$1" >/dev/null || :
-}
 
 # Stops the containers of a unit that is down. Returns 1, with the reason in $why, if its program may still run.
 end_containers() {
   local ids pids='' doubt='' name='' _
   why=''
   [ -e "$record/open" ] || return 0
-  if track_containers down && ids=$(awk '$4 != "shared" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
+  if track_containers down && ids=$(awk '$4 != "shared" && $4 != "redis" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
     ask_engine 4 stop -t 1 $ids >/dev/null
     # An engine may refuse this only while the container runs.
     ! grep -q ' restarts$' "$record/containers" || ask_engine 3 update --restart=no $ids >/dev/null
@@ -222,6 +227,7 @@ end_containers() {
     :) return 0 ;;
     engine:*) why='its container engine does not answer, so its container may still run' ;;
     shared:*) why="its command still runs in the container $name, which is not its own" ;;
+    redis:*) why="its container $name runs a Redis that may be the group's, so it was left running" ;;
     *) why="its container${name:+ $name} has not stopped" ;;
   esac
   return 1

@@ -17,6 +17,17 @@ enter_record() { # UNIT: $real, $record, $policies and $engine_path
   record=$run/containers/$real policies=$lib/restart-policies
   find_engine_path
 }
+# Sets $group_redis. The lease's port comes first, since an edit of the spec changes it without a new installation.
+expect_own_redis() {
+  local unit='' port reach=network
+  find_redis_unit
+  if { read -r _ _ port _ <"$run/terms"; } 2>/dev/null; then
+    has_remote_peer || reach=loopback
+  else
+    port=$(sed -n 's/^port //p' "$root/etc/understudy/$group.conf" 2>/dev/null)
+  fi
+  expect_redis "$unit" "${port:--}" $reach
+}
 
 # The engine is asked when a unit's processes change. Since a container may come later, as after a download of its
 # image, that is repeated with a backoff of up to 30 s.
@@ -64,7 +75,7 @@ track_beside_probes() { # SERVICE UNIT
 }
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
-  local pids state=down id active main_pid began folder text variables ids real record policies engine_path
+  local pids state=down id active main_pid began folder text variables ids real record policies engine_path group_redis
   enter_record "$1"
   ! unit_processes "$real" || note_clients $pids
   read_commands "$1" || return 1
@@ -77,6 +88,7 @@ track_service() { # SERVICE UNIT
   [ -e "$record/open" ] || return 0
   is_ended "$active" || state=busy
   [ "$active" != active ] || state=working
+  expect_own_redis
   with_record track_if_permitted $state "$2" "$main_pid"
 }
 # A stop withdraws the permit before it waits for the record, so no container is restarted after it.
@@ -119,7 +131,8 @@ note_containers() { # UNIT...
 }
 # Exits with "unknown" unless the containers of these units, which are down, have ended. Several stop side by side.
 stop_containers() { # UNIT...
-  local unit real record policies engine_path reasons
+  local unit real record policies engine_path group_redis reasons
+  expect_own_redis
   reasons=$(
     for unit; do
       enter_record "$unit"

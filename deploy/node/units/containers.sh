@@ -1,10 +1,10 @@
 # Reads what a unit's commands and scripts say, and tells `doctor` and `setup` which of its containers a stop may not
 # end (docs/design/containers.md).
 #
-# `setup` and the local host run this file with only cgroups.sh, engine.sh and container-record.sh. The caller must have
-# turned off globbing with `set -f`.
+# `setup` and the local host run this file with only cgroups.sh, engine.sh, restart-policies.sh and container-record.sh.
+# The caller must have turned off globbing with `set -f`.
 #
-# Reads: $root, a prefix of all paths that is empty except in tests.
+# Reads: $root, a prefix of all paths that is empty except in tests, and $group_redis (container-record.sh).
 
 # Prints the regular files that the text may name: by their path, or in a folder that it names, or in one of
 # FOLDERS.
@@ -95,16 +95,19 @@ END
 
 # Prints why a stop might not end the unit's containers, if there is a reason. The command notes the unit in a record
 # of its own, and the engine is only read.
-container_fault() { # COMMAND...
-  local record
-  record=$(mktemp -d) || return 1
+container_fault() { # UNIT COMMAND...
+  local records record listed
+  records=$(mktemp -d) || return 1
+  record=$records/$1
+  shift
   "$@"
   if [ ! -e "$record/client" ]; then :
-  elif ! list_containers >/dev/null; then echo engine
+  elif ! listed=$(list_containers); then echo engine
   elif is_remote_engine; then echo remote
   elif grep -Eqs '^#client .* (docker|podman|nerdctl)[^ ]* (compose )?exec ' "$record/clients"; then echo shared
+  elif match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" working | grep -q ' unknown-redis$'; then echo redis
   fi
-  rm -rf "$record"
+  rm -rf "$records"
 }
 note_service() { # UNIT
   local pids id active main_pid began folder text variables ids
@@ -113,13 +116,20 @@ note_service() { # UNIT
   note_declared "$began" "$folder" "$text" "$variables" "$ids"
 }
 
+# Sets $group_redis on a node with systemd.
+expect_redis() { # UNIT PORT REACH
+  local pids=''
+  [ -z "$1" ] || unit_processes "$1"
+  group_redis="$2 $3$pids"
+}
+
 # Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers.
 tell_containers() { # UNIT...
   local unit fault engine_path
   find_engine_path
   for unit; do
     case $unit in *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;; esac
-    fault=$(container_fault note_service "$unit")
+    fault=$(container_fault "$unit" note_service "$unit")
     [ -z "$fault" ] || printf 'container %s %s\n' "$unit" "$fault"
   done
 }

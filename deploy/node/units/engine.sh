@@ -3,7 +3,8 @@
 # The local host runs this file without the node script (container-record.sh).
 #
 # Reads: $root; $record, the unit's folder, in which the file `client` has the lines "ENGINE OPTION...",
-#   "UID GID GROUPS" and "NAME=VALUE"; and $engine_path, the PATH in which the client is found.
+#   "UID GID GROUPS" and "NAME=VALUE"; $engine_path, the PATH in which the client is found; and $group_redis
+#   (container-record.sh).
 
 # Only these select an engine. Others with the same prefixes may hold secrets.
 engine_variables='HOME|XDG_(RUNTIME_DIR|CONFIG_HOME|DATA_HOME)|DOCKER_(HOST|CONTEXT|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION)'
@@ -90,6 +91,7 @@ list_containers() {
   for field in project project.working_dir project.config_files service oneoff; do
     format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@;@"
   done
+  format="$format{{json .NetworkSettings.Ports}}@;@{{.HostConfig.RestartPolicy.MaximumRetryCount}}@;@"
   # The second command fails if a container is removed between the two.
   for _ in 1 2 3; do
     ids=$(ask_engine 3 ps --quiet --no-trunc) || return
@@ -102,22 +104,34 @@ list_containers() {
 
 # Prints what this machine's processes show about the LISTED containers, for container-owner.awk.
 describe_processes() { # LISTED
-  local id pid file kind stat
+  local id pid
   printf '%s\n' "$1" | awk -F '@;@' 'NF > 3 { print $1, $3 }' | while read -r id pid; do
-    is_container_process "$pid" "$id" || echo "#elsewhere $id"
+    if ! is_container_process "$pid" "$id"; then
+      echo "#elsewhere $id"
+    elif grep -Fq "/${record##*/}.slice/" "$root/proc/$pid/cgroup"; then
+      echo "#in-slice $id"
+    fi
   done
+} 2>/dev/null
+# Prints the Redis servers of this machine and the sockets on the group's ports, for container-redis.awk.
+describe_redis() {
+  local ports="${group_redis%% *}" file pid chain stat
+  echo "#expected $group_redis"
   set +f
   set -- "$root"/proc/[0-9]*/comm
   set -f
   grep -Elsx '(redis|valkey)-server' "$@" | while IFS= read -r file; do
-    file=${file%/comm} kind=redis
+    file=${file%/comm} chain=''
     pid=${file##*/}
     while [ "$pid" -gt 1 ] && read -r stat <"$root/proc/$pid/stat"; do
-      echo "#$kind $pid"
+      chain="$chain $pid"
       set -- ${stat##*) }
-      pid=$2 kind=above-redis
+      pid=$2
     done
+    [ -z "$chain" ] || echo "#redis$chain"
   done
+  [ "$ports" = - ] || timeout 2 ss -Hltnp "sport = :$(echo "$ports" | sed 's/,/ or sport = :/g')" |
+    awk '{ for (i = split($0, part, "pid="); i > 1; i--) print "#listener", $4, part[i] + 0 }'
 } 2>/dev/null
 
 # True if the engine confirms that none of the containers has UNDERSTUDY_GATE. Compose creates a project's containers

@@ -2,16 +2,17 @@
 
 /**
  * engine: it does not answer. remote: it is on another machine. shared: the unit runs its command in a container that
- * is not its own. script: the installed node script cannot ask the engine.
+ * is not its own. redis: it runs a Redis that may be the group's. script: the installed node script cannot ask the
+ * engine.
  */
-export const containerFaultKinds = ['engine', 'remote', 'shared', 'script'] as const;
+export const containerFaultKinds = ['engine', 'remote', 'shared', 'redis', 'script'] as const;
 
 export interface ContainerFault {
   readonly unit: string;
   readonly kind: (typeof containerFaultKinds)[number];
 }
 
-export const containerGuide = 'docs/docker.md#programs-in-containers';
+export const containerGuide = 'docs/programs.md#programs-in-containers';
 
 /** The cause of each fault and its remedy, in whole sentences. */
 export const containerCauses: Readonly<Record<ContainerFault['kind'], string>> = {
@@ -21,6 +22,8 @@ export const containerCauses: Readonly<Record<ContainerFault['kind'], string>> =
     'Its engine is on another machine, where the watchdog cannot kill it. If this node is lost, the program waits.',
   shared:
     'The unit uses "exec" in an existing container, so the program would wait instead of moving. Give it a container of its own.',
+  redis:
+    "It runs a Redis that may be the group's and is never stopped, so the program would wait instead of moving. If it is the group's, start it from another unit. Otherwise put it into the unit's slice.",
   script:
     'The installed node script cannot stop it, so the program could run on two nodes. Update that script.',
 };

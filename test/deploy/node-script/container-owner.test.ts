@@ -18,11 +18,25 @@ interface Container {
   readonly folder?: string;
   readonly isTaken?: boolean;
   readonly execs?: readonly string[];
+  /** Default: 77. */
+  readonly pid?: number;
+  /** The address and port that the engine publishes. */
+  readonly published?: readonly [string, number];
 }
 
 const idOf = (name: string): string => Buffer.from(name).toString('hex').padEnd(64, '0');
 
-function listed({ name, since = 1, command = ['work'], env = [], folder = '', execs }: Container): string {
+function listed(container: Container): string {
+  const {
+    name,
+    since = 1,
+    command = ['work'],
+    env = [],
+    folder = '',
+    execs,
+    pid = 77,
+    published,
+  } = container;
   // Podman prints local time.
   const time = JSON.stringify(
     new Date((boot + began + since + 7_200) * 1000).toISOString().replace('Z', '+02:00'),
@@ -30,8 +44,19 @@ function listed({ name, since = 1, command = ['work'], env = [], folder = '', ex
   const compose =
     folder === '' ? ['', '', '', '', ''] : ['bots', folder, `${folder}/compose.yaml`, name, 'False'];
   const lists = [command, env, null, execs ?? null].map((list) => JSON.stringify(list));
-  const fields = [idOf(name), `/${name}`, 77, 'no', time, time, 'localhost/bot:latest', ...lists, command[0]];
-  return `#container ${[...fields, ...compose].join('@;@')}@;@`;
+  const fields = [
+    idOf(name),
+    `/${name}`,
+    pid,
+    'no',
+    time,
+    time,
+    'localhost/bot:latest',
+    ...lists,
+    command[0],
+  ];
+  const ports = { '6379/tcp': published && [{ HostIp: published[0], HostPort: String(published[1]) }] };
+  return `#container ${[...fields, ...compose, JSON.stringify(ports)].join('@;@')}@;@`;
 }
 
 const client = (command: string): string => `#client ${began * 100} - /opt/bot/ ${command}`;
@@ -106,16 +131,51 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     'a',
   ],
   'a helper in a script within the unit': [main('/bin/sh -c docker start a; exec bot'), [older], ''],
-  'Redis behind an entry point': [`#redis 77\n${client('docker compose up')}`, inProject, ''],
-  'Redis below a shell': [`#above-redis 77\n${script('docker start a')}`, [a], ''],
-  'a private Redis of the program': [`#above-redis 77\n${main('docker run --name a bot')}`, [a], 'a'],
   "another node's container": [`${elsewhere}\n${main('docker run --name a bot')}`, [older], ''],
   'its own container on another machine': [`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'a'],
-  'Redis in the same project': [
-    client('docker compose up'),
-    [{ name: 'redis', folder: '/opt/bot', command: ['redis-server', '/data/redis.conf'] }],
-    '',
+};
+
+const redis = { name: 'redis', pid: 10, folder: '/opt/bot', command: ['redis-server', '/data/redis.conf'] };
+/** Its Redis, process 21, runs below the program. */
+const worker = { name: 'worker', pid: 20, folder: '/opt/bot' };
+const servers = ['#redis 10 9', '#redis 21 20 19'];
+const onNetwork = '#expected 6379 network';
+const native = ['#expected 6379 network 30', '#redis 30'];
+
+/** What the machine shows, the containers of the unit's Compose project, and whose Redis each one runs. */
+const redisCases: Readonly<Record<string, readonly [readonly string[], readonly Container[], string]>> = {
+  "a server in Redis's unit": [native, [redis, worker], 'own own'],
+  'a server outside the unit on the port': [[onNetwork, '#redis 30', '#listener *:6379 30'], [redis], 'own'],
+  'a container that listens on the port': [
+    [onNetwork, '#listener [::]:6379 21'],
+    [redis, worker],
+    'own group',
   ],
+  'a published port': [[onNetwork], [{ ...redis, published: ['0.0.0.0', 6379] }, worker], 'group own'],
+  'a port that Podman publishes': [[onNetwork], [{ ...redis, published: ['', 6379] }, worker], 'group own'],
+  "a container below Redis's unit": [['#expected - network 9'], [redis, worker], 'group own'],
+  'a cache on loopback': [
+    [onNetwork, '#listener 10.0.0.1:6379 21'],
+    [{ ...redis, published: ['::1', 6379] }, worker],
+    'own group',
+  ],
+  'a group on loopback': [['#expected 6379 loopback', '#listener 127.0.0.1:6379 10'], [redis], 'group'],
+  "another node's port": [
+    ['#expected 7001,7002 loopback 30', '#redis 30'],
+    [{ ...redis, published: ['::', 7002] }, worker],
+    'group own',
+  ],
+  'a proxy on the port': [[onNetwork, '#listener *:6379 40'], [redis, worker], 'unknown unknown'],
+  'the unit and the port in conflict': [[...native, '#listener *:6379 10'], [redis, worker], 'unknown own'],
+  'a crash of a native Redis': [[onNetwork, '#group-redis -'], [redis, worker], 'own own'],
+  'a Redis that does not listen yet': [[onNetwork, '#group-redis redis'], [redis, worker], 'group own'],
+  'a move of Redis into a container': [
+    [onNetwork, '#listener *:6379 10', '#group-redis -'],
+    [redis],
+    'group',
+  ],
+  'a container in the slice': [[onNetwork, `#in-slice ${idOf('worker')}`], [worker], 'own'],
+  'a container that ExecStart= runs': [[onNetwork, main('docker run --name worker bot')], [worker], 'own'],
 };
 
 for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
@@ -127,8 +187,10 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const file = join(repository, 'deploy/node/units/container-owner.awk');
-    const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, '-f', file];
+    const files = ['redis', 'owner'].map((part) =>
+      join(repository, `deploy/node/units/container-${part}.awk`),
+    );
+    const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];
     const output = execFileSync(program, [...args, ...options], { input, encoding: 'utf8' });
     return (output.match(/^[^#\n].*/gm) ?? []).map((line) => line.split(' '));
   }
@@ -141,6 +203,15 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
           .join(' '),
         expected,
       );
+    });
+
+  for (const [what, [[expectation = '', ...facts], containers, expected]] of Object.entries(redisCases))
+    test(`with ${what}, ${program} tells whose Redis a container runs: ${expected}`, () => {
+      const input = [expectation, ...servers, ...facts, client('docker compose up')].join('\n');
+      const owners = owned(input, containers).map(
+        ([, , , policy = '']) => /(.*)-redis/.exec(policy)?.[1] ?? 'own',
+      );
+      assert.equal(owners.join(' '), expected);
     });
 
   test(`${program} gives a stopped unit no container that has since begun on another machine`, () => {

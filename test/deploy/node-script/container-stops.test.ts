@@ -84,12 +84,45 @@ onShells("a unit's containers", (stage) => {
     assert.match(verdict(await stage().run(['start', group, '1', bot])), /earlier copy may still be running/);
   });
 
-  it('a container that turns out to run Redis gets its restart policy back, and outlasts a stop', async () => {
+  /** Redis's port is known, and this process listens on it. */
+  async function listen(pid: number): Promise<void> {
+    await stage().put(`root/etc/understudy/${group}.conf`, 'port 6379\n');
+    await stage().put(`root/proc/${pid}/comm`, 'redis-server\n');
+    await stage().put(`root/proc/${pid}/stat`, `${pid} (redis-server) S 76\n`);
+    await stage().put(
+      'state/listeners',
+      `LISTEN 0 511 *:6379 *:* users:(("redis-server",pid=${pid},fd=6))\n`,
+    );
+  }
+
+  it("a container that turns out to run the group's Redis gets its restart policy back, and outlasts a stop", async () => {
     await define('/usr/bin/docker start bot');
     await untilRecorded('containers');
-    await stage().put('root/proc/77/comm', 'redis-server\n');
+    await listen(77);
     assert.equal(await stop(), 'done');
     assert.match((await stage().get('root/container')) ?? '', /@;@always@;@/);
+  });
+
+  it("a container with a Redis of its own is stopped, also after the group's has crashed", async () => {
+    await define('/usr/bin/docker start bot');
+    await stage().put('root/proc/77/comm', 'redis-server\n');
+    await listen(30);
+    await untilRecorded('containers');
+    assert.equal(await faults(), null);
+    await stage().put('root/proc/30/comm', 'cron\n');
+    await stage().put('state/listeners', '');
+    assert.equal(await stop(), 'done');
+    assert.equal(await stage().get('root/container'), undefined);
+  });
+
+  it("a stop has no proof beside a Redis that may be the group's, and leaves that alone", async () => {
+    await define('/usr/bin/docker start bot');
+    await stage().put('root/proc/77/comm', 'redis-server\n');
+    await untilRecorded('doubt');
+    assert.deepEqual(await faults(), [`container ${bot} redis`]);
+    assert.match(await stop(), /^unknown .* container bot runs a Redis that may be the group's/);
+    assert.match((await stage().get('root/container')) ?? '', /@;@always@;@/);
+    assert.equal((await probe())?.isUncontained, true);
   });
 
   it("the engine's client gets only the variables that select an engine, and none as an argument", async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
+import { chmod, mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
@@ -299,6 +299,36 @@ onShells('the installer', (stage) => {
     await stage().command('systemctl', working);
     await install(warm);
     assert.match((await stage().forced(`understudy-node warm ${group} 1 ${crypto}`)).stdout, /\ndone\n$/);
+  });
+
+  it('lets the controller start a new warm unit only once it has its gate', async () => {
+    await set();
+    await install(args.filter((word) => word !== crypto));
+    const warm = [...args, `warm=${crypto}`, `warm=${equity}`];
+    const granted = async () => (await stage().get(conf))?.match(/(?<=^unit ).*/gm);
+    await begin(warm);
+    assert.deepEqual(await granted(), [equity]);
+    await begin(['--guard', ...warm]);
+    assert.deepEqual(await granted(), [equity, crypto]);
+  });
+
+  it('gives a restart policy back only to a container whose unit works here, and names the others', async () => {
+    await set();
+    await install();
+    const docker =
+      '#!/bin/sh\ncase $* in update*) echo "$*" >>"$0.calls" ;; *c2) echo no ;; *) exit 1 ;; esac\n';
+    await stage().put('root/usr/bin/docker', docker);
+    await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
+    const policies = { working: 'c1 on-failure:3', stopped: 'c2 always', deleted: 'c3 always' };
+    for (const [name, line] of Object.entries(policies))
+      await stage().put(`root/var/lib/understudy/${group}/restart-policies/${name}`, `${line}\n`);
+    for (const [unit, line] of Object.entries({ [equity]: 'c1 7 working', [crypto]: 'c2 8 stopped' })) {
+      await stage().put(`root/run/understudy/${group}/containers/${unit}/client`, 'docker\n\n');
+      await stage().put(`root/run/understudy/${group}/containers/${unit}/containers`, `${line}\n`);
+    }
+    const { stdout } = await install(['--remove', ...args]);
+    assert.equal(await stage().get('root/usr/bin/docker.calls'), 'update --restart=on-failure:3 c1\n');
+    assert.deepEqual(stdout.match(/docker update.*/g), ['docker update --restart=always stopped']);
   });
 
   it('removes nothing while a controller relies on the lease to stop the programs', async () => {

@@ -5,13 +5,16 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, type TestContext, test } from 'node:test';
+import { releaseContainers } from '../../../controller/adapters/hosts/local/container-record.ts';
 import { LocalHost } from '../../../controller/adapters/hosts/local/local-host.ts';
+import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
 import { unitsOn } from '../../../reconcilers/facts/observation.ts';
 import { until } from '../../support/redis/until.ts';
 
 const sh = (script: string): string => execFileSync('bash', ['-ec', script], { encoding: 'utf8' }).trim();
 const running = (): string[] => sh("docker ps --filter ancestor=sleeper --format '{{.Names}}'").split('\n');
 const bot = 'bot.service';
+const redis = { host: '127.0.0.1', port: 7001 };
 const slowly = { everyMs: 250, timeoutMs: 60_000 };
 /** As PID 1 it gets no SIGTERM. */
 const program = '--network none sleeper /bin/sleep 1000';
@@ -41,7 +44,8 @@ async function hostRunning(t: TestContext, script: string, ...settings: string[]
   );
   writeFileSync(join(directory, 'start.sh'), script);
   writeFileSync(join(directory, 'compose.yaml'), composeFile);
-  const connect = () => new LocalHost({ directory, units: [bot], redisUnit: 'redis.service' });
+  const connect = () =>
+    new LocalHost({ directory, units: [bot], redisUnit: 'redis.service', redis, peerPorts: [7002] });
   const host = connect();
   t.after(() => {
     host.close();
@@ -52,7 +56,7 @@ async function hostRunning(t: TestContext, script: string, ...settings: string[]
   await host.startUnits([bot], 1);
   const isRunning = async () => (await host.observe()).state === 'answers' && running().length === 2;
   await until('the container runs', isRunning, slowly);
-  return { host, connect };
+  return { host, connect, place: new UnitFolder(directory).place(bot) };
 }
 
 const scripts = {
@@ -115,14 +119,59 @@ test('a restart of the unit ends the unnamed container that its killed client ha
   assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
 });
 
-test('a Redis below a shell outlasts the program whose script has started it', async (t) => {
-  t.after(() => sh('docker rm -f cache'));
-  const cache =
-    "docker run -d --name cache --restart always --network none redis:stand-in sh -c 'redis-server; :'";
-  const { host } = await hostRunning(t, `${cache}\nexec docker run --rm ${program}`);
-  assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
-  assert.equal(
-    sh("docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' cache"),
-    'true always',
+const stateOf = (name: string): string =>
+  sh(`docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' ${name}`);
+
+test('a teardown gives the restart policy back on the primary, and only names it on a standby', async (t) => {
+  const { host, place } = await hostRunning(
+    t,
+    `exec docker run --name bot --restart on-failure:3 ${program}`,
   );
+  await until(
+    'the policy is taken',
+    async () => (await host.observe()) && stateOf('bot') === 'true no',
+    slowly,
+  );
+  assert.match((await releaseContainers([place], false)).join(), /update --restart=on-failure:3 bot$/);
+  assert.equal(stateOf('bot'), 'true no');
+  assert.deepEqual(await releaseContainers([place], true), [
+    'restored the restart policy on-failure:3 of the container bot',
+  ]);
+  assert.equal(stateOf('bot'), 'true on-failure');
+});
+
+/** Runs a program whose script also starts a Redis below a shell for each of the options, and waits for them. */
+async function hostWithRedis(t: TestContext, servers: Readonly<Record<string, string>>): Promise<LocalHost> {
+  t.after(() => sh(`docker rm -f ${Object.keys(servers).join(' ')}`));
+  const starts = Object.entries(servers).map(
+    ([name, options]) =>
+      `docker run -d --name ${name} --restart always ${options} redis:stand-in sh -c 'redis-server --port \${P:-6379}; :'`,
+  );
+  const { host } = await hostRunning(t, [...starts, `exec docker run --rm ${program}`].join('\n'));
+  const hasStarted = (name: string): boolean => sh(`docker logs ${name}`).includes('Ready to accept');
+  await until('Redis has started', async () => Object.keys(servers).every(hasStarted), slowly);
+  return host;
+}
+
+for (const [how, options] of Object.entries({
+  publishes: '-p 7001:6379',
+  'listens on': '--network host -e P=7001',
+}))
+  test(`a stop ends the program's own Redis, but not the one that ${how} the group's port`, async (t) => {
+    const host = await hostWithRedis(t, { group: options, peer: '-p 7002:6379', cache: '-p 7003:6379' });
+    assert.deepEqual(await host.containerUnits([bot]), []);
+    assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
+    assert.deepEqual(['group', 'peer', 'cache'].map(stateOf), ['true always', 'true always', 'false no']);
+  });
+
+test("a Redis that may be the group's is left running, and the stop has no proof until it has ended", async (t) => {
+  const host = await hostWithRedis(t, { unknown: '--network none' });
+  assert.deepEqual(await host.containerUnits([bot]), [{ unit: bot, kind: 'redis' }]);
+  assert.match(
+    JSON.stringify(await host.stopUnits([bot], 1)),
+    /unknown runs a Redis that may be the group's/,
+  );
+  assert.deepEqual([stateOf('unknown'), running()], ['true always', ['bystander']]);
+  sh('docker kill unknown');
+  assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
 });

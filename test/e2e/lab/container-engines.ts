@@ -56,3 +56,11 @@ export async function importBot(lab: Lab, node: string, script: string): Promise
     for engine in docker podman; do tar -C /var/lib/image -c . | $engine import -c 'CMD ["/bin/bash", "/bot.sh"]' - bot; done`;
   await shell(lab, node, imports, script);
 }
+
+/** Gives Docker the image `redis-bot`: that of `importBot`, with the host's Redis. */
+export async function importRedisBot(lab: Lab, node: string): Promise<void> {
+  const imports = String.raw`cp -a /var/lib/image /var/lib/redis-image; cp -L /usr/bin/redis-server /var/lib/redis-image/bin
+    ldd /usr/bin/redis-server | grep -oP '\s\K/\S+' | xargs cp -L --parents -t /var/lib/redis-image
+    tar -C /var/lib/redis-image -c . | docker import - redis-bot`;
+  await shell(lab, node, imports);
+}

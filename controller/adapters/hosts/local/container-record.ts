@@ -1,17 +1,19 @@
 /** Keeps the record of a local unit's containers, with deploy/node/units/container-record.sh. */
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { unitFolders } from '../../../../reconcilers/facts/programs/unit-folders.ts';
+import { isLocal } from '../../../../reconcilers/facts/replication/replication-addresses.ts';
 import { shellCommand, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { readOrAbsent } from '../../files/stamp.ts';
 import { containerFaultsIn, containerScript, withContainerDoubt } from '../ssh/container-report.ts';
 import { HostFault } from './host-fault.ts';
-import { type ProcessStat, processStat } from './process-stat.ts';
+import { livingProcess, type ProcessStat, processStat } from './process-stat.ts';
+import type { RedisAddress } from './redis/start-record.ts';
 import type { UnitPaths } from './unit-folder.ts';
 import { recordOf } from './unit-probe.ts';
 import { someProcessOf } from './unit-processes.ts';
@@ -30,10 +32,23 @@ interface Tracking {
   readonly dueAt: number;
 }
 
+/** How a host recognises the group's Redis, which it must not stop with a program. */
+export interface GroupRedis {
+  readonly unit: UnitPaths;
+  readonly address: RedisAddress | undefined;
+  /** The ports of the group's other nodes on this machine. */
+  readonly peerPorts: readonly number[];
+}
+
 /** Follows the containers of a host's programs, as deploy/node/units/container-tracking.sh does under systemd. */
 export class ContainerRecords {
   readonly #tracked = new Map<string, Tracking>();
   readonly #underway = new Map<string, Promise<unknown>>();
+  readonly #redis: () => GroupRedis;
+
+  constructor(redis: () => GroupRedis) {
+    this.#redis = redis;
+  }
 
   /** Adds what the record shows to the unit's view, and updates the record in the background if that is due. */
   withContainers(place: UnitPaths, view: UnitView): UnitView {
@@ -48,7 +63,7 @@ export class ContainerRecords {
       const dueAt = now + Math.min(now - changedAt + 500, maxBackoffMs);
       this.#tracked.set(place.name, { seen, changedAt, dueAt });
       // The next probe tries again, and a stop asks the engine itself.
-      const tracking = track(place, view).catch(() => this.#tracked.delete(place.name));
+      const tracking = track(place, view, this.#redis()).catch(() => this.#tracked.delete(place.name));
       this.#underway.set(
         place.name,
         tracking.finally(() => this.#underway.delete(place.name)),
@@ -69,27 +84,49 @@ export class ContainerRecords {
     });
     // It may be about to find that the unit's script starts a container.
     if (!hasOpenRecord(place)) await this.#underway.get(place.name);
-    const why = await endContainers(place);
+    const why = await endContainers(place, this.#redis());
     if (why !== '') throw new HostFault('UnitDoesNotStop', `${place.name} has stopped, but ${why}.`);
   }
 
   /** Before a start, stops the containers that an earlier run has left. Throws if one of them may still run. */
   async clear(place: UnitPaths): Promise<void> {
     if (!hasOpenRecord(place) || recordOf(place)?.phase === 'running') return;
-    const why = await endContainers(place);
+    const why = await endContainers(place, this.#redis());
     if (why !== '') throw new HostFault('UnitDoesNotStart', `${place.name} was not started: ${why}.`);
+  }
+
+  /** Returns why a stop of the unit might not end its containers. It changes no container. */
+  async faultsOf(place: UnitPaths): Promise<ContainerFault[]> {
+    const unit = attempt(() => prepareUnit(place));
+    if (unit === undefined) return [];
+    const steps = [
+      expectRedis(this.#redis()),
+      'note_unit() {',
+      shellCommand(['note_clients', ...(await clientsOf(place))]),
+      noteDeclared(unit),
+      '}',
+      shellCommand(['container_fault', place.name, 'note_unit']),
+    ];
+    const fault = await runScript(place, steps.join('\n'));
+    return containerFaultsIn(fault === '' ? [] : [`container ${place.name} ${fault}`]);
   }
 }
 
-/** Returns why a stop of the unit might not end its containers. It changes no container. */
-export async function containerFaultsFor(place: UnitPaths): Promise<ContainerFault[]> {
-  const unit = attempt(() => prepareUnit(place));
-  if (unit === undefined) return [];
-  const notes = [shellCommand(['note_clients', ...(await clientsOf(place))]), noteDeclared(unit)].join('\n');
-  const fault = await runScript(place, `note_unit() {\n${notes}\n}\ncontainer_fault note_unit`);
-  return containerFaultsIn(fault === '' ? [] : [`container ${place.name} ${fault}`]);
+/** Whether the host has taken a container's restart policy from its engine. */
+export const hasTakenPolicies = (directory: string): boolean =>
+  (attempt(() => readdirSync(policiesIn(directory))) ?? []).length > 0;
+
+/** For a teardown: gives the policies back if the programs work on this host. Returns a line for each container. */
+export async function releaseContainers(places: readonly UnitPaths[], isPrimary: boolean): Promise<string[]> {
+  const [first] = places;
+  if (first === undefined) return [];
+  const outputs: string[] = [];
+  for (const place of isPrimary ? places : []) outputs.push(await runScript(place, 'return_policies'));
+  outputs.push(await runScript(first, shellCommand(['tell_taken_policies', ...places.map(folderOf)])));
+  return outputs.flatMap((output) => output.match(/.+/g) ?? []);
 }
 
+const policiesIn = (directory: string): string => join(unitFolders(directory).own, 'restart-policies');
 const folderOf = ({ file, name }: UnitPaths): string =>
   join(unitFolders(dirname(file)).own, 'containers', name);
 const hasOpenRecord = (place: UnitPaths): boolean => existsSync(join(folderOf(place), 'open'));
@@ -113,7 +150,11 @@ async function clientsOf(place: UnitPaths): Promise<string[]> {
   return clientsAmong([...processes.values()]);
 }
 
-async function track(place: UnitPaths, { state, gate, mainPid = 0 }: UnitView): Promise<void> {
+async function track(
+  place: UnitPaths,
+  { state, gate, mainPid = 0 }: UnitView,
+  redis: GroupRedis,
+): Promise<void> {
   const unit = attempt(() => prepareUnit(place));
   const hasEngine = enginePath(unit).some((folder) => engines.some((name) => existsSync(join(folder, name))));
   if (!hasEngine || (unit === undefined && !hasOpenRecord(place))) return;
@@ -122,6 +163,7 @@ async function track(place: UnitPaths, { state, gate, mainPid = 0 }: UnitView): 
   const update = `with_record track_containers ${isDown ? 'down' : working} ${mainPid}`;
   const checkGate = state === 'running' && gate === 'closed' ? 'with_record note_missing_gate' : ':';
   const steps = [
+    expectRedis(redis),
     shellCommand(['note_clients', ...(isDown ? [] : await clientsOf(place))]),
     unit === undefined ? '' : noteDeclared(unit),
     `[ ! -e "$record/open" ] || { ${update} && ${checkGate}; } || :`,
@@ -130,9 +172,17 @@ async function track(place: UnitPaths, { state, gate, mainPid = 0 }: UnitView): 
 }
 
 /** Returns why the program may still run, or nothing. */
-async function endContainers(place: UnitPaths): Promise<string> {
+async function endContainers(place: UnitPaths, redis: GroupRedis): Promise<string> {
   if (!hasOpenRecord(place)) return '';
-  return runScript(place, 'with_record end_containers || echo "$why"');
+  return runScript(place, `${expectRedis(redis)}\nwith_record end_containers || echo "$why"`);
+}
+
+/** Returns the command that sets $group_redis. */
+function expectRedis({ unit, address, peerPorts }: GroupRedis): string {
+  const ports = address === undefined ? '-' : [address.port, ...peerPorts].join(',');
+  const isOnLoopback = address !== undefined && (address.host === 'localhost' || isLocal(address.host));
+  const pid = livingProcess(recordOf(unit)?.main)?.pid ?? '';
+  return `group_redis='${ports} ${isOnLoopback ? 'loopback' : 'network'} ${pid}'`;
 }
 
 function noteDeclared({ place, definition, command, environment }: StartableUnit): string {
@@ -158,7 +208,7 @@ function enginePath(unit: StartableUnit | undefined): string[] {
 async function runScript(place: UnitPaths, commands: string): Promise<string> {
   const variables = {
     record: folderOf(place),
-    policies: join(unitFolders(dirname(place.file)).own, 'restart-policies'),
+    policies: policiesIn(dirname(place.file)),
     engine_path: enginePath(attempt(() => prepareUnit(place))).join(delimiter),
   };
   const settings = Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}`);

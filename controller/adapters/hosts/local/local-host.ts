@@ -16,7 +16,7 @@ import type {
 import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
-import { ContainerRecords, containerFaultsFor } from './container-record.ts';
+import { ContainerRecords } from './container-record.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
@@ -51,6 +51,8 @@ export interface LocalHostOptions {
    * How the start hook reaches Redis to allow writes. If absent, only a replaced primary starts with writes refused.
    */
   readonly redis?: RedisAddress;
+  /** The Redis ports of the group's other nodes on this machine. */
+  readonly peerPorts?: readonly number[];
 }
 
 /**
@@ -74,7 +76,10 @@ type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
-  readonly #containers = new ContainerRecords();
+  readonly #containers = new ContainerRecords(() => {
+    const { redisUnit, redis, peerPorts = [] } = this.#options;
+    return { unit: this.#openFolder().place(redisUnit), address: redis, peerPorts };
+  });
   readonly #copies = new KeptCopies();
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
@@ -293,7 +298,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   async containerUnits(units: readonly string[]): Promise<readonly ContainerFault[]> {
-    const faultsOf = async (unit: string) => containerFaultsFor(this.#openFolder().place(unit));
+    const faultsOf = async (unit: string) => this.#containers.faultsOf(this.#openFolder().place(unit));
     return (await Promise.all(units.map((unit) => faultsOf(unit).catch(() => [])))).flat();
   }
 

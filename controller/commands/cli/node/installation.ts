@@ -25,16 +25,20 @@ export async function installationOf(
   // A removed primary has the virtual IP until it has handed over. Status is read only to include that node.
   const { status = {} } = (await source.record().catch(() => undefined)) ?? {};
   const { spec } = withMembers({ spec: source.group.spec, status });
+  const port = redisPort ?? spec.nodes.find(({ name }) => name === node)?.redis.port;
   return {
     group: metadata.name,
     user,
     redisUnit: redisUnitOf(spec, node),
     dataFolder,
     units: spec.units.map((unit) => unit.name),
-    more: [...allowlistArgs(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],
-    ...(how === 'remove'
-      ? await redisAccess(source, redisPort ?? spec.nodes.find(({ name }) => name === node)?.redis.port)
-      : {}),
+    more: [
+      ...allowlistArgs(spec),
+      ...peersOf(spec, node),
+      ...(port === undefined ? [] : [`port=${port}`]),
+      `hold=${spec.switchover.shutdownHoldSeconds}`,
+    ],
+    ...(how === 'remove' ? await redisAccess(source, port) : {}),
   };
 }
 

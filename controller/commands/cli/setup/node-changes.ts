@@ -285,8 +285,14 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
-  const byNode = nodes.map(async ({ name, login }) => {
-    const script = await containerScript(call);
+  const byNode = nodes.map(async ({ name, login, redis }) => {
+    const expect = shellCommand([
+      'expect_redis',
+      redisUnitOf(group.spec, name),
+      String(redis.port),
+      'network',
+    ]);
+    const script = await containerScript(`${expect}\n${call}`);
     return containerFindingsOn(name, containerFaultsIn((await asRoot(login, script)).split('\n')));
   });
   return (await Promise.all(byNode)).flat().map(({ message }) => message);

@@ -1,5 +1,7 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
+import { hasTakenPolicies, releaseContainers } from '../../../adapters/hosts/local/container-record.ts';
+import { UnitFolder } from '../../../adapters/hosts/local/unit-folder.ts';
 import { asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
 import {
@@ -46,6 +48,7 @@ export function nodeRemoval({ file, group, record, primary, resets }: Removal, n
         ...installedParts(group, node),
         ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
         'the Redis users understudy-replica-NODE',
+        'the containers of the programs that work here get their restart policies back',
         'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
         'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
       ],
@@ -65,3 +68,15 @@ export function nodeRemoval({ file, group, record, primary, resets }: Removal, n
     });
   return changes;
 }
+
+/** Plans what a teardown does on the `local` hosts. */
+export const localRemovals = ({ spec }: FailoverGroup, primary: string): Change[] =>
+  spec.nodes.flatMap(({ name: on, local }): Change[] => {
+    if (local === undefined || !hasTakenPolicies(local.directory)) return [];
+    const apply: Change['apply'] = async (report) => {
+      const folder = new UnitFolder(local.directory);
+      const places = spec.units.map(({ name }) => folder.place(name));
+      for (const line of await releaseContainers(places, on === primary)) report(line);
+    };
+    return [{ on, summary: 'Give the restart policies back to the containers that work here', apply }];
+  });

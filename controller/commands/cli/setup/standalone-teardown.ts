@@ -32,7 +32,7 @@ import {
 import { copyToFile } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { inspectNodes } from './node-changes.ts';
-import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
+import { localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
 import { checkReleasable, checkRotation, type Releasable, releaseRedis } from './release-redis.ts';
 import { hasSystemd } from './service.ts';
 import {
@@ -98,6 +98,7 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
       },
       // Other groups on these hosts may belong to another controller.
       ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval(removal, { ...node, otherGroups: [] })),
+      ...localRemovals(group, primary),
       {
         on: thisMachine,
         summary: `Delete the group's status, and keep its spec as ${file}.removed`,

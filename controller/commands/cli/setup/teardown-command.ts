@@ -23,7 +23,7 @@ import { checkGoneFromGit } from './git/git-plan.ts';
 import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes } from './node-changes.ts';
-import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
+import { localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
 import {
   checkReleasable,
   checkRotation,
@@ -111,6 +111,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...(await leaveDatabase(removal, machines)),
       releaseGroup(removal, rotation),
       ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval({ ...removal, resets }, node)),
+      ...localRemovals(group, primary),
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal, names, rotation.revokesPassword || removal.record.keepsPassword === true),
     ];

@@ -52,7 +52,7 @@ test('install hands over the key and the script, tells what was done and what to
   assert.match(out, /ssh: \{ host: 127\.0\.0\.1, port: \d+, user: understudy \}/);
   assert.match(
     server.commands[0] ?? '',
-    /^sh -c '.*' 'sh' '\d+' 'quantshift' 'understudy' 'redis-server.service' '-' 'bot.service' 'hold=30'$/,
+    /^sh -c '.*' 'sh' '\d+' 'quantshift' 'understudy' 'redis-server.service' '-' 'bot.service' 'port=\d+' 'hold=30'$/,
   );
   assert.deepEqual(
     server.commands.slice(1).map((command) => /hello|--\w+/.exec(command)?.[0]),
