@@ -10,7 +10,7 @@ reasons:
   container:
     severity: warning
     meaning: A stop may not end a program's container, so the program would wait instead of moving. `setup` reports it too.
-    remedy: Remove the [cause](../docker.md#programs-in-containers) that the message names.
+    remedy: Remove the [cause](../programs.md#programs-in-containers) that the message names.
     repaired: { ground: reach }
   job-failed:
     severity: warning

@@ -28,7 +28,7 @@ const bot = (version: string): string => `[ "$NAME" = warm-bot ] || trap '' TERM
 ${gateLine}
 while :; do read -r now _ </proc/uptime; echo "$now ${version}" >>/log; /bin/sleep 0.1; done`;
 
-const printed = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('docker'))?.[1] ?? '';
+const printed = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('programs'))?.[1] ?? '';
 const recipe = printed
   .replace('--network host', '--network host -e NAME=%N -v /var/log/%N:/log')
   .replace(/TimeoutStopSec=\d+/, 'TimeoutStopSec=2\nRestart=always');
@@ -145,7 +145,7 @@ test('a warm container that cannot see its gate is not started on the standby, u
   await understudy('setup --yes');
   await on(first, 'systemctl restart warm-bot');
   await logs.untilWorking(first);
-  assert.match(await understudy('status'), /warm-bot.service is cold.*systemctl restart warm-bot/);
+  assert.match(await understudy('status'), /warm-bot.service is cold.*understudy hold warm-bot/);
   await install('warm-bot.service', recipe);
   await on(first, 'systemctl restart warm-bot');
   await untilWaiting(second, ['warm-bot']);
@@ -177,9 +177,9 @@ test('a rollout is refused for cold containers, and brings warm ones a new image
   await editSpec({ units: specUnits(Object.fromEntries(bots.map((name) => [name, warm]))) });
   assert.match(await understudy('setup --yes'), /bots is protected/);
   assert.match(await understudy('rollout || :'), /has not been seen to read its gate/);
-  // Not `systemctl restart`: that leaves the container of compose-bot running.
-  await understudy('hold --all');
-  await understudy('release --all');
+  // The advice of status. A `systemctl restart` would leave the container of compose-bot running.
+  for (const name of bots.filter((name) => name !== 'warm-bot'))
+    await understudy(`hold ${name}.service --for 5s`);
   await untilWaiting(first, bots);
   await Promise.all(nodes.map((node) => importBot(lab, node, bot('v2'))));
   logs.moves++;

@@ -39,7 +39,7 @@ while (1) {
   'start.sh': 'sh /opt/bot.sh "$@"\necho ended',
 };
 
-const containerRecipe = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('docker'))?.[1] ?? '';
+const containerRecipe = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('programs'))?.[1] ?? '';
 const mount = '--network host -v /var/log/%N:/log';
 const service = (command: string): string =>
   `[Service]\nEnvironment=LOG=/var/log/%N\nTimeoutStopSec=2\nExecStart=${command}\n`;
@@ -103,8 +103,6 @@ test('only the warm programs that read their gates are started on the standby, a
   await on(controller, `cat >${file}.new; mv ${file}.new ${file}`, String(group));
   await understudy('setup --yes');
   await logs.untilWorking(first);
-  // The controller may have started them before setup had installed their gates.
-  await on(first, `systemctl restart ${unitsLike(/^warm-(plain|shell|container-recipe)/).join(' ')}`);
   const { findings = [] } = await untilInReserve(second);
   assert.deepEqual(
     findings.flatMap(({ reason, subject }) => (reason === 'GateUnproven' ? subject : [])).sort(),
