@@ -101,7 +101,7 @@ export const catalogue = {
   "RunsElsewhere": {"advice":"judgement","step":"Stop that instance now."},
   "UnitNotWarm": {"step":"Give it a gate and standby: Warm."},
   "GateMissing": {"advice":"safe"},
-  "GateUnproven": {"severity":"info","advice":"judgement","step":"Restart it on the primary with a short hold."},
+  "GateUnproven": {"severity":"info","advice":"judgement","step":"Restart it on the primary, with hold and release."},
   "ProgramOutdated": {"advice":"judgement"},
   "IgnoresItsGate": {"advice":"judgement"},
   "CheckFailed": {"title":"A check failed on a standby","advice":"safe"},

@@ -43,7 +43,8 @@ function howToProve(group: GroupFacts, unit: string, fault: GateFault | undefine
   if (node.name !== group.status.currentPrimary)
     return say`let it start there once, as the primary's: ${understudy(group, 'switchover', node.name)}`;
   // `systemctl restart` may leave a container running, which then never reads its gate.
-  return say`restart it on ${node.name}, with a short hold: ${understudy(group, 'hold', unit, '--for', '5s')}`;
+  const restart = { ...understudy(group, 'hold', unit), andThen: understudy(group, 'release', unit).args };
+  return say`restart it on ${node.name}: ${restart}`;
 }
 
 const whatHappened: Readonly<Record<GateFault['cause'], string>> = {

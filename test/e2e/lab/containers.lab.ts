@@ -179,7 +179,7 @@ test('a rollout is refused for cold containers, and brings warm ones a new image
   assert.match(await understudy('rollout || :'), /has not been seen to read its gate/);
   // The advice of status. A `systemctl restart` would leave the container of compose-bot running.
   for (const name of bots.filter((name) => name !== 'warm-bot'))
-    await understudy(`hold ${name}.service --for 5s`);
+    await understudy(`hold ${name}.service && understudy release ${name}.service`);
   await untilWaiting(first, bots);
   await Promise.all(nodes.map((node) => importBot(lab, node, bot('v2'))));
   logs.moves++;

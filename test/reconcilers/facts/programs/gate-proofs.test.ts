@@ -65,7 +65,10 @@ const messageOf = ({ status }: SimGroup, reason: string): string =>
 test('a program is cold until it has read its gate on the primary, and status says what brings that', async () => {
   const group = await newlyWarm();
   assert.equal(botOn(group, 'b').runs, 0);
-  assert.match(messageOf(group, 'GateUnproven'), /is cold.*restart it on a.*understudy hold /s);
+  assert.match(
+    messageOf(group, 'GateUnproven'),
+    /is cold.*restart it on a.*understudy hold .* && understudy release /s,
+  );
   assert.equal(group.condition('FailoverReady')?.status, 'True');
   await restart(group, 'a');
   assert.deepEqual([botOn(group, 'b').state, botOn(group, 'b').gate], ['running', 'closed']);
