@@ -1,14 +1,10 @@
 # Records the containers that a unit has started, and stops them. A container is a child of its engine, so the end of
 # a unit's processes says nothing about it (docs/design/containers.md).
 #
-# The local host runs this file with only engine.sh, cgroups.sh, restart-policies.sh and containers.sh. The caller must
-# have turned off globbing with `set -f`.
+# The local host runs this file with only cgroups.sh, engine.sh, container-redis.sh, restart-policies.sh and
+# containers.sh. The caller must have turned off globbing with `set -f`.
 #
-# $group_redis says how to recognise the group's Redis, as "PORTS REACH PID...". PORTS are the node's own and then those
-# of the group's other nodes on this machine, separated by commas, or "-". REACH is "loopback" if the other nodes use a
-# loopback address, and otherwise "network". The PIDs are those of Redis's unit.
-#
-# Reads: $root, $group_redis, and $record, the unit's folder, with these files:
+# Reads: $root, and $record, the unit's folder, with these files:
 #   clients     the commands of the clients that were seen since the engine's last answer
 #   declared    the unit's own commands and scripts
 #   asked       the commands whose containers are known

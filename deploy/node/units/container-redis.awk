@@ -1,7 +1,7 @@
 # Tells the group's Redis from a Redis that belongs to a program. It runs together with container-owner.awk, before it.
 #
 # These lines follow those of the containers, in this order:
-#   #expected PORTS REACH PID...   $group_redis (container-record.sh)
+#   #expected PORTS REACH PID...   $group_redis (container-redis.sh)
 #   #redis PID ANCESTOR...         a Redis server on this machine
 #   #listener ADDRESS:PORT PID     a socket on one of the PORTS
 #   #in-slice ID                   a container in the unit's slice

@@ -1,10 +1,10 @@
 # Reads what a unit's commands and scripts say, and tells `doctor` and `setup` which of its containers a stop may not
 # end (docs/design/containers.md).
 #
-# `setup` and the local host run this file with only cgroups.sh, engine.sh, restart-policies.sh and container-record.sh.
-# The caller must have turned off globbing with `set -f`.
+# `setup` and the local host run this file without the node script, with the parts that container-record.sh names. The
+# caller must have turned off globbing with `set -f`.
 #
-# Reads: $root, a prefix of all paths that is empty except in tests, and $group_redis (container-record.sh).
+# Reads: $root, a prefix of all paths that is empty except in tests.
 
 # Prints the regular files that the text may name: by their path, or in a folder that it names, or in one of
 # FOLDERS.
@@ -114,13 +114,6 @@ note_service() { # UNIT
   read_commands "$1" || return 1
   ! unit_processes "$id" || note_clients $pids
   note_declared "$began" "$folder" "$text" "$variables" "$ids"
-}
-
-# Sets $group_redis on a node with systemd.
-expect_redis() { # UNIT PORT REACH
-  local pids=''
-  [ -z "$1" ] || unit_processes "$1"
-  group_redis="$2 $3$pids"
 }
 
 # Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers.

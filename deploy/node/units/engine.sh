@@ -3,8 +3,7 @@
 # The local host runs this file without the node script (container-record.sh).
 #
 # Reads: $root; $record, the unit's folder, in which the file `client` has the lines "ENGINE OPTION...",
-#   "UID GID GROUPS" and "NAME=VALUE"; $engine_path, the PATH in which the client is found; and $group_redis
-#   (container-record.sh).
+#   "UID GID GROUPS" and "NAME=VALUE"; and $engine_path, the PATH in which the client is found.
 
 # Only these select an engine. Others with the same prefixes may hold secrets.
 engine_variables='HOME|XDG_(RUNTIME_DIR|CONFIG_HOME|DATA_HOME)|DOCKER_(HOST|CONTEXT|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION)'
@@ -112,26 +111,6 @@ describe_processes() { # LISTED
       echo "#in-slice $id"
     fi
   done
-} 2>/dev/null
-# Prints the Redis servers of this machine and the sockets on the group's ports, for container-redis.awk.
-describe_redis() {
-  local ports="${group_redis%% *}" file pid chain stat
-  echo "#expected $group_redis"
-  set +f
-  set -- "$root"/proc/[0-9]*/comm
-  set -f
-  grep -Elsx '(redis|valkey)-server' "$@" | while IFS= read -r file; do
-    file=${file%/comm} chain=''
-    pid=${file##*/}
-    while [ "$pid" -gt 1 ] && read -r stat <"$root/proc/$pid/stat"; do
-      chain="$chain $pid"
-      set -- ${stat##*) }
-      pid=$2
-    done
-    [ -z "$chain" ] || echo "#redis$chain"
-  done
-  [ "$ports" = - ] || timeout 2 ss -Hltnp "sport = :$(echo "$ports" | sed 's/,/ or sport = :/g')" |
-    awk '{ for (i = split($0, part, "pid="); i > 1; i--) print "#listener", $4, part[i] + 0 }'
 } 2>/dev/null
 
 # True if the engine confirms that none of the containers has UNDERSTUDY_GATE. Compose creates a project's containers

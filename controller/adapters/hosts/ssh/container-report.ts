@@ -11,6 +11,7 @@ export async function containerScript(call: string): Promise<string> {
   const parts = [
     'units/cgroups.sh',
     'units/engine.sh',
+    'units/container-redis.sh',
     'units/restart-policies.sh',
     'units/container-record.sh',
     'units/containers.sh',
