@@ -1,8 +1,4 @@
 import { createHash } from 'node:crypto';
-import { pipeline, Readable } from 'node:stream';
-import { constants, createGzip } from 'node:zlib';
-
-const gzipBlockBytes = 262_144;
 
 export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
@@ -52,12 +48,6 @@ export async function* inBlocks(
       filled = 0;
     }
   if (filled > 0) yield block.subarray(0, filled);
-}
-
-/** Compresses a stream. zlib works in Node's thread pool, while this thread reads the next block. */
-export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: gzipBlockBytes });
-  yield* pipeline(Readable.from(inBlocks(content, gzipBlockBytes)), gzip, () => undefined);
 }
 
 export async function byteCount(content: AsyncIterable<Buffer>): Promise<number> {

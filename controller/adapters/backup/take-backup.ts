@@ -9,8 +9,9 @@ import { answeringNodes, backupSource, type ProbedNode } from './acting-primary.
 import { withNewId } from './backup-id.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
-import { gzipped, oneChunk, Tally, tapped } from './chunks.ts';
+import { oneChunk, Tally, tapped } from './chunks.ts';
 import { backupFailure, failureAt } from './failures.ts';
+import { gzipped } from './gzip.ts';
 import { type Backup, filesOf, isRestorable, type Manifest, manifestText, rankOf } from './manifest.ts';
 import { isProvedOwn, type Owner, ownerFields } from './ownership.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';

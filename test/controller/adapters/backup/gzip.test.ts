@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { gzipped } from '../../../../controller/adapters/backup/chunks.ts';
+import { gzipped } from '../../../../controller/adapters/backup/gzip.ts';
 
 const kinds = {
   nothing: Buffer.alloc(0),
@@ -20,6 +20,12 @@ for (const [name, data] of Object.entries({ ...kinds, 'a mixture': Buffer.concat
     assert.ok(execFileSync('gunzip', { input: packed, maxBuffer: 10_000_000 }).equals(data));
     assert.ok(packed.length <= 1.2 * gzipSync(data, { level: 1 }).length, `${packed.length} bytes`);
   });
+
+test('data is compressed again after a long stretch that cannot be', async () => {
+  const noise = randomBytes(4_000_000);
+  const packed = await buffer(gzipped(Readable.from([noise, Buffer.alloc(8_000_000)])));
+  assert.ok(packed.length < 1.1 * noise.length, `${packed.length} bytes`);
+});
 
 test('a source that fails yields no complete gzip stream', async () => {
   async function* failing(): AsyncGenerator<Buffer> {
