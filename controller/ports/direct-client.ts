@@ -11,8 +11,14 @@ export interface OtherLogin {
   readonly password: string;
 }
 
-/** String arguments are ASCII; anything else is a Buffer. */
-export type BulkCommand = readonly (string | Buffer)[];
+/** An argument whose `length` bytes are produced only when it is sent. */
+export interface LazyArgument {
+  readonly length: number;
+  writeTo(target: Buffer, start: number): void;
+}
+
+/** A string argument has one byte for each character, as in latin1. */
+export type BulkCommand = readonly (string | Buffer | LazyArgument)[];
 
 /** A bulk string, null, or the reply's line with its type character, such as `+OK`, `:1` or `-ERR …`. */
 export type BulkReply = Buffer | string | null;

@@ -1,10 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { terminalText } from '../../../ports/terminal-text.ts';
-import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
-import { fromPayload, isSameLargeValue, isSameValue, sliceBytes } from '../rdb/stored-value.ts';
-import { type Dump, isRefusal, unread } from './bounded-dump.ts';
-import { type KeySelection, readingAhead, usingKeySource } from './key-source.ts';
+import { bodyBytesOf, type Entry, hasExpired } from '../rdb/read-rdb.ts';
+import {
+  fromPayload,
+  isSameLargeValue,
+  isSameValue,
+  type StoredValue,
+  sliceBytes,
+} from '../rdb/stored-value.ts';
+import { type Dump, isRefusal, maxKeyBytes, unread } from './bounded-dump.ts';
+import { type KeySelection, type KeySource, readingAhead, usingKeySource } from './key-source.ts';
 import { type LivePrimary, relativeSlackMs } from './live-primary.ts';
 
 export interface Comparison {
@@ -25,11 +31,11 @@ export function compareKeys(
   maxNames: number,
 ): Promise<Comparison> {
   selection.progress.step(`comparing ${selection.copy.id} with ${primary.name}`);
-  return usingKeySource(selection, (source) => compareBatches(source(), primary, maxNames));
+  return usingKeySource(selection, (source) => compareBatches(source, primary, maxNames));
 }
 
 export async function compareBatches(
-  batches: AsyncIterable<readonly Entry[]>,
+  { batches, values }: KeySource,
   primary: LivePrimary,
   maxNames: number,
 ): Promise<Comparison> {
@@ -42,7 +48,7 @@ export async function compareBatches(
     notCompared: new KeyNames(maxNames),
   };
   let hasAbsoluteExpiry: boolean | undefined;
-  for await (const [batch, payloads] of withLiveValues(batches, primary)) {
+  for await (const [batch, payloads] of withLiveValues(batches(), primary)) {
     const now = primary.now();
     const sameValued: Entry[] = [];
     for (const [index, entry] of batch.entries()) {
@@ -61,9 +67,11 @@ export async function compareBatches(
         continue;
       }
       const value = fromPayload(payload);
-      const isLarge = entry.body.length + value.body.length > sliceBytes;
-      if (isLarge ? await isSameLargeValue(entry, value, now) : isSameValue(entry, value, now))
-        sameValued.push(entry);
+      const isLarge = bodyBytesOf(entry) + value.body.length > sliceBytes;
+      const isSame = isLarge
+        ? !isFarLarger(entry, value) && (await isSameLargeValue(await values.whole(entry), value, now))
+        : isSameValue(entry, value, now);
+      if (isSame) sameValued.push(entry);
       else comparison.otherValue.add(entry);
     }
     // Test once whether the server accepts PEXPIRETIME. Redis 6.2 has only PTTL.
@@ -75,6 +83,10 @@ export async function compareBatches(
   }
   return comparison;
 }
+
+/** A live value is read only if it is small. A saved one that is far larger differs, and need not be held in memory. */
+const isFarLarger = (saved: Entry, live: StoredValue): boolean =>
+  Math.max(bodyBytesOf(saved), saved.largestPartBytes) > 2 * Math.max(maxKeyBytes, live.body.length);
 
 async function* withLiveValues(
   batches: AsyncIterable<readonly Entry[]>,

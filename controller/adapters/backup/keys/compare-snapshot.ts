@@ -2,14 +2,12 @@ import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts
 import type { GroupNode, SnapshotRequest } from '../../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { preservedCopy } from '../find-copy.ts';
-import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
+import { RdbReader } from '../rdb/read-rdb.ts';
 import { compareBatches } from './compare-keys.ts';
 import { batchesOf } from './key-source.ts';
 import { LiveKeys } from './live-keys.ts';
 import { LivePrimary } from './live-primary.ts';
-
-/** A larger value in the snapshot is not compared, as decoding it would keep the controller busy. */
-const maxValueBytes = 16 * 1024 * 1024;
+import { ValueReader } from './value-reader.ts';
 
 /**
  * Compares a preserved snapshot (an RDB saved before a full resync) with the primary, and counts missing and
@@ -22,21 +20,20 @@ export async function compareSnapshot(
 ): Promise<Omit<SnapshotContent, 'time'>> {
   const reader = new RdbReader(() => true);
   let hasLargeValue = false;
-  async function* smallEntries(): AsyncGenerator<readonly Entry[]> {
-    for await (const batch of batchesOf(preservedCopy({ nodes }, snapshot).open(), reader)) {
-      signal.throwIfAborted();
-      const small = batch.filter(({ body }) => body.length <= maxValueBytes);
-      hasLargeValue ||= small.length < batch.length;
-      if (small.length > 0) yield small;
-    }
-  }
+  // A large value is not compared, as decoding it would keep the controller busy.
+  const onLarge = (): void => {
+    hasLargeValue = true;
+  };
+  const copy = preservedCopy({ nodes }, snapshot);
+  const batches = () => batchesOf(copy.open(), reader, { onLarge, onRead: () => signal.throwIfAborted() });
+  await using values = new ValueReader(copy);
   const [primary, server] = [new LivePrimary(node), new LiveKeys(node, signal)];
   const close = (): void => primary.close();
   signal.addEventListener('abort', close);
   try {
     await primary.connect();
     const { compared, missing, otherValue, otherExpiry, notCompared } = await compareBatches(
-      smallEntries(),
+      { batches, values },
       primary,
       0,
     );

@@ -1,11 +1,15 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
+import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
+import { terminalText } from '../../../ports/terminal-text.ts';
+import { backupFailure } from '../failures.ts';
 import type { Copy } from '../find-copy.ts';
-import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
-import { fromPayload } from '../rdb/stored-value.ts';
+import { bodyBytesOf, type Entry, RdbReader } from '../rdb/read-rdb.ts';
+import { fromPayload, largestPartOf } from '../rdb/stored-value.ts';
 import { keyspaceOf } from '../server-facts.ts';
 import { usingTemporaryServer } from '../temporary-server.ts';
 import { keyPattern } from './key-pattern.ts';
+import { ValueReader } from './value-reader.ts';
 
 interface Progress {
   step(text: string): void;
@@ -19,13 +23,19 @@ export interface KeySelection {
   readonly progress: Progress;
 }
 
-/** Each call reads the selected keys again, in batches that stay within one database. */
-export type KeySource = () => AsyncIterable<readonly Entry[]>;
+export interface KeySource {
+  /** Each call reads the selected keys again, in batches that stay within one database. */
+  batches(): AsyncIterable<readonly Entry[]>;
+  readonly values: ValueReader;
+}
 
 const maxBatchKeys = 1_000;
 const maxBatchMemoryBytes = 524_288;
 /** An entry keeps its whole input chunk in memory, so a batch may span only this much of the file. */
 const maxBatchSpanBytes = 4_194_304;
+
+/** While a value is dumped from a temporary server, that server and this process each hold up to two copies. */
+const dumpCopies = 4;
 
 class UnknownFormat extends Error {}
 
@@ -38,23 +48,49 @@ export async function usingKeySource<T>(
   work: (source: KeySource) => Promise<T>,
 ): Promise<T> {
   const isOneFile = selection.copy.laterWrites === undefined;
+  await using values = new ValueReader(selection.copy);
   try {
-    if (isOneFile) return await work(() => fromFile(selection));
+    if (isOneFile) return await work({ batches: () => fromFile(selection), values });
   } catch (cause) {
     if (!(cause instanceof UnknownFormat)) throw cause;
   }
   selection.progress.step(
     `${isOneFile ? 'its format is new to this version of Understudy' : 'it has two parts'}: loading it into a temporary server`,
   );
-  return usingTemporaryServer(selection.copy, (redis) => work(() => fromServer(redis, selection)));
+  return await usingTemporaryServer(selection.copy, (redis) => {
+    // Measured once, so that a key that fits in the first pass is not refused in the second.
+    const freeBytes = process.availableMemory();
+    return work({ batches: () => fromServer(redis, selection, freeBytes), values });
+  });
 }
 
+/** Yields the keys with a `span` last. Reading their values takes long, and a store may close a stream that waits. */
 async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenerator<readonly Entry[]> {
   const reader = new RdbReader(keyPattern(pattern));
-  yield* batchesOf(copy.open(), reader, (position) =>
-    progress.advance(Math.min(1, position / copy.rdbBytes)),
-  );
+  const large: Entry[] = [];
+  let largeBytes = 0;
+  const onRead = (position: number): void =>
+    progress.advance(Math.min(1, (position - largeBytes) / copy.rdbBytes));
+  yield* batchesOf(copy.open(), reader, {
+    onRead,
+    onLarge(entry) {
+      // The name would keep its whole chunk in memory.
+      large.push({ ...entry, key: Buffer.from(entry.key) });
+      largeBytes += bodyBytesOf(entry);
+    },
+  });
   if (reader.end().keys === undefined) throw new UnknownFormat();
+  for (const entry of large) {
+    yield [entry];
+    largeBytes -= bodyBytesOf(entry);
+    onRead(copy.rdbBytes);
+  }
+}
+
+interface BatchListeners {
+  /** Receives the keys with a `span`, which are in no batch. */
+  onLarge(entry: Entry): void;
+  onRead?(position: number): void;
 }
 
 /**
@@ -63,13 +99,17 @@ async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenera
 export async function* batchesOf(
   content: AsyncIterable<Buffer>,
   reader: RdbReader,
-  onRead?: (position: number) => void,
+  { onLarge, onRead }: BatchListeners,
 ): AsyncGenerator<readonly Entry[]> {
   const batch: Entry[] = [];
   let [position, batchStart, memoryBytes] = [0, 0, 0];
   for await (const chunk of content) {
     position += chunk.length;
     for (const entry of reader.feed(chunk)) {
+      if (entry.span !== undefined) {
+        onLarge(entry);
+        continue;
+      }
       const isFull =
         batch.length >= maxBatchKeys ||
         memoryBytes >= maxBatchMemoryBytes ||
@@ -105,6 +145,7 @@ export async function* readingAhead<T>(batches: AsyncIterable<T>): AsyncGenerato
 async function* fromServer(
   redis: Redis,
   { pattern, progress }: KeySelection,
+  freeBytes: number,
 ): AsyncGenerator<readonly Entry[]> {
   const keyspace = await keyspaceOf(redis);
   const total = [...keyspace.values()].reduce((sum, keys) => sum + keys, 0);
@@ -113,24 +154,44 @@ async function* fromServer(
   for (const database of keyspace.keys()) {
     await redis.select(database);
     for await (const keys of redis.scanBufferStream({ count: 200 }) as AsyncIterable<Buffer[]>) {
-      const batch = (
-        await Promise.all(keys.filter(matches).map((key) => dumpKey(redis, database, key)))
-      ).flat();
-      if (batch.length > 0) yield batch;
+      for (const group of await inDumpGroups(redis, keys.filter(matches), freeBytes)) {
+        const batch = (await Promise.all(group.map((sized) => dumpKey(redis, database, sized)))).flat();
+        if (batch.length > 0) yield batch;
+      }
       scanned += keys.length;
       progress.advance(scanned / total);
     }
   }
 }
 
-async function dumpKey(redis: Redis, database: number, key: Buffer): Promise<Entry[]> {
+type SizedKey = Pick<Entry, 'key' | 'memoryBytes'>;
+
+/** Measures the keys, and splits them into groups that are dumped together. Throws if one does not fit in memory. */
+async function inDumpGroups(redis: Redis, keys: readonly Buffer[], freeBytes: number): Promise<SizedKey[][]> {
+  const sizes = await Promise.all(keys.map((key) => redis.memory('USAGE', key, 'SAMPLES', 0)));
+  const groups: SizedKey[][] = [];
+  let groupBytes = Number.POSITIVE_INFINITY;
+  for (const [at, key] of keys.entries()) {
+    const memoryBytes = Number(sizes[at]);
+    if (memoryBytes > maxBatchSpanBytes && dumpCopies * memoryBytes > freeBytes)
+      throw backupFailure(
+        `Reading ${terminalText(key)} from a temporary server takes up to ${formatBytes(dumpCopies * memoryBytes)} of memory, and ${formatBytes(freeBytes)} are free. Select other keys, or run the command with more memory.`,
+      );
+    if (groupBytes + memoryBytes > maxBatchSpanBytes) {
+      groups.push([]);
+      groupBytes = 0;
+    }
+    groups.at(-1)?.push({ key, memoryBytes });
+    groupBytes += memoryBytes;
+  }
+  return groups;
+}
+
+async function dumpKey(redis: Redis, database: number, { key, memoryBytes }: SizedKey): Promise<Entry[]> {
   // DUMP comes last, so a key that expires in between is left out.
-  const [expiry, memory, payload] = await Promise.all([
-    redis.pexpiretime(key),
-    redis.memory('USAGE', key),
-    redis.dumpBuffer(key),
-  ]);
+  const [expiry, payload] = await Promise.all([redis.pexpiretime(key), redis.dumpBuffer(key)]);
   if (payload === null) return [];
   const expiresAt = Number(expiry) < 0 ? undefined : BigInt(expiry);
-  return [{ ...fromPayload(payload), database, key, expiresAt, memoryBytes: Number(memory) }];
+  const value = fromPayload(payload);
+  return [{ ...value, database, key, expiresAt, memoryBytes, largestPartBytes: largestPartOf(value) }];
 }

@@ -5,7 +5,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { backupFailure, failureAt } from '../failures.ts';
 import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
 import { limitOf } from '../server-facts.ts';
-import { BoundedDump, type Dump, isRefusal } from './bounded-dump.ts';
+import { BoundedDump, type Dump, integerOf, isRefusal } from './bounded-dump.ts';
 
 /** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
 export const relativeSlackMs = 1_000;
@@ -119,6 +119,16 @@ export class LivePrimary {
     const refused = replies.find(isRefusal);
     if (refused !== undefined) throw this.refusalError(command, refused);
     return replies;
+  }
+
+  /** Counts how many of the keys exist, in one command. All entries must be in one database. */
+  async countExisting(entries: readonly Entry[]): Promise<number> {
+    const [reply] = await this.sendEach(entries.slice(0, 1), () => [
+      'EXISTS',
+      ...entries.map(({ key }) => key),
+    ]);
+    if (isRefusal(reply)) throw this.refusalError('EXISTS', reply);
+    return integerOf(reply);
   }
 
   /** Runs INFO, and returns a lookup for its numeric fields. A missing field reads as 0. */

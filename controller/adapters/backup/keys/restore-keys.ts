@@ -1,16 +1,18 @@
+import { totalmem } from 'node:os';
 import { forCount, plural } from '../../../../crd/plural.ts';
 import { formatBytes } from '../../../../reconcilers/report/quantities.ts';
 import type { BulkCommand, BulkReply } from '../../../ports/direct-client.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { backupFailure } from '../failures.ts';
-import type { Entry } from '../rdb/read-rdb.ts';
-import { toPayload } from '../rdb/stored-value.ts';
-import { maxKeyBytes } from './bounded-dump.ts';
+import { bodyBytesOf, type Entry, hasExpired } from '../rdb/read-rdb.ts';
+import { Payload } from '../rdb/stored-value.ts';
 import { type KeySelection, type KeySource, readingAhead, usingKeySource } from './key-source.ts';
 import type { LivePrimary } from './live-primary.ts';
 import { replaceKey, slowToFree } from './replace-key.ts';
-import { isRestoredInParts, restoreInParts } from './restore-in-parts.ts';
+import { restoreInParts } from './restore-in-parts.ts';
+import type { ValueReader } from './value-reader.ts';
+import { isRestoredInParts, type Limits, whyTooLarge } from './value-sizes.ts';
 
 export interface RestoredKeys {
   restored: number;
@@ -22,19 +24,13 @@ export interface RestoredKeys {
 interface Restore {
   readonly primary: LivePrimary;
   readonly replace: boolean;
-  /** Without transactions, each value is written and freed by one RESTORE. */
-  readonly hasTransactions: boolean;
+  readonly limits: Limits;
   /** Absent: the primary has no memory limit. */
   readonly guard: MemoryGuard | undefined;
   readonly counts: RestoredKeys;
   /** The number of RESTORE commands that await their reply. */
   inFlight: number;
 }
-
-/** An allowance for the bytes of a RESTORE command other than its key and value. */
-const commandBytes = 128;
-/** The limit for a value that cannot be written in parts, such as a stream. It stalls the primary for about 0.5 s. */
-const maxWholeBytes = 4 * maxKeyBytes;
 
 /** Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so far. */
 export async function restoreKeys(
@@ -44,8 +40,12 @@ export async function restoreKeys(
 ): Promise<RestoredKeys> {
   const guard = (await primary.info())('maxmemory') > 0 ? new MemoryGuard(primary) : undefined;
   const counts: RestoredKeys = { restored: 0, kept: 0, expired: 0 };
-  const hasTransactions = await primary.canRunTransactions();
-  const restore: Restore = { primary, replace, hasTransactions, guard, counts, inFlight: 0 };
+  const limits: Limits = {
+    hasTransactions: await primary.canRunTransactions(),
+    argumentBytes: await primary.argumentLimit(),
+    ownMemoryBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()),
+  };
+  const restore: Restore = { primary, replace, limits, guard, counts, inFlight: 0 };
   let total = 0;
   try {
     await usingKeySource(selection, async (source) => {
@@ -53,7 +53,8 @@ export async function restoreKeys(
       total = await precheck(restore, source);
       if (total === 0) return;
       selection.progress.step(`copying its keys to ${primary.name}`);
-      for await (const batch of readingAhead(source())) await restoreBatch(restore, batch);
+      for await (const batch of readingAhead(source.batches()))
+        await restoreBatch(restore, batch, source.values);
       await guard?.requireRoom(0);
     });
     return counts;
@@ -73,19 +74,18 @@ export async function restoreKeys(
  * Reads the whole backup, which verifies its checksums, and checks that the primary has room. Returns the key count.
  */
 async function precheck(restore: Restore, source: KeySource): Promise<number> {
-  const { primary, replace, guard } = restore;
-  const limit = await primary.argumentLimit();
+  const { primary, replace, limits, guard } = restore;
   let [total, growth, margin, database] = [0, 0, 0, -1];
-  for await (const batch of source()) {
+  for await (const batch of source.batches()) {
     total += batch.length;
     // One key shows whether the database exists and the user has access.
     if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
     database = batch[0]?.database ?? 0;
     const unexpired = primary.unexpired(batch);
-    const oversized = unexpired.filter((entry) => whyTooLarge(restore, entry, limit) !== undefined);
+    const oversized = unexpired.filter((entry) => whyTooLarge(entry, limits, primary.name) !== undefined);
     const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
-      throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(restore, tooLarge, limit)}`);
+      throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(tooLarge, limits, primary.name)}`);
     if (guard === undefined) continue;
     const newEntries = await missingOn(primary, unexpired);
     growth += memoryOf(newEntries);
@@ -95,49 +95,52 @@ async function precheck(restore: Restore, source: KeySource): Promise<number> {
   return total;
 }
 
-function whyTooLarge(restore: Restore, entry: Entry, argumentLimit: number): string | undefined {
-  const { key, body, memoryBytes } = entry;
-  const primary = restore.primary.name;
-  if (isRestoredInParts(entry) && restore.hasTransactions) return undefined;
-  if (memoryBytes > maxWholeBytes && isRestoredInParts(entry))
-    return `has about ${formatBytes(memoryBytes)}, so it must be written in parts. Grant the user +multi and +exec for that.`;
-  if (memoryBytes > maxWholeBytes)
-    return `has about ${formatBytes(memoryBytes)}, and its type cannot be written in parts, so ${primary} would stall while it loads it. Select other keys, or restore all data.`;
-  return key.length + body.length + commandBytes > argumentLimit
-    ? `has ${formatBytes(body.length)}, and ${primary} accepts at most ${formatBytes(argumentLimit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`
-    : undefined;
-}
-
-async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promise<Entry[]> {
+/** Asks for each key only if the primary has some of them, but not all. */
+async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promise<readonly Entry[]> {
+  const existing = await primary.countExisting(entries);
+  if (existing === entries.length) return [];
+  if (existing === 0) return entries;
   const replies = await primary.read('EXISTS', entries);
   return entries.filter((_, index) => replies[index] === ':0');
 }
 
-async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<void> {
-  const { primary, replace, hasTransactions, guard, counts } = restore;
+async function restoreBatch(restore: Restore, batch: readonly Entry[], values: ValueReader): Promise<void> {
+  const { primary, replace, limits, guard, counts } = restore;
   // With REPLACE, restoring an expired key would delete the live one.
   const unexpired = primary.unexpired(batch);
   const entries = replace ? unexpired : await missingOn(primary, unexpired);
   counts.expired += batch.length - unexpired.length;
   counts.kept += unexpired.length - entries.length;
   await guard?.requireRoom(memoryOf(entries) + marginOf(entries));
-  const slow = replace && hasTransactions ? await slowToFree(primary, entries) : new Set<Entry>();
-  const { single = [], pipelined = [] } = Object.groupBy(entries, (entry) =>
-    slow.has(entry) || (hasTransactions && isRestoredInParts(entry)) ? 'single' : 'pipelined',
-  );
+  const slow = replace && limits.hasTransactions ? await slowToFree(primary, entries) : new Set<Entry>();
+  const isSingle = (entry: Entry): boolean =>
+    entry.span !== undefined || slow.has(entry) || isRestoredInParts(entry, limits);
+  const pipelined = entries.filter((entry) => !isSingle(entry));
   await write(restore, pipelined, () =>
     primary.sendEach(pipelined, (entry) => restoreCommand(entry, replace)),
   );
-  for (const entry of single)
-    await write(restore, [entry], async () =>
-      isRestoredInParts(entry)
-        ? [await restoreInParts(primary, entry, replace)]
-        : replaceKey(primary, entry, [restoreCommand(entry, false)]),
+  for (const entry of entries.filter(isSingle))
+    if (isRestoredInParts(entry, limits))
+      await write(restore, [entry], async () => [await restoreInParts(primary, entry, values, replace)]);
+    else await restoreWhole(restore, await values.whole(entry), slow.has(entry));
+}
+
+async function restoreWhole(restore: Restore, entry: Entry, isSlowToFree: boolean): Promise<void> {
+  const { primary, replace, counts } = restore;
+  // Only the body of a value shows whether all its fields have expired.
+  if (hasExpired(entry, primary.now())) counts.expired += 1;
+  else
+    await write(restore, [entry], () =>
+      isSlowToFree
+        ? replaceKey(primary, entry, [restoreCommand(entry, false)])
+        : primary.sendEach([entry], () => restoreCommand(entry, replace)),
     );
 }
 
+/** Redis spends time on each argument, so a key without a TTL gets no ABSTTL. */
 function restoreCommand(entry: Entry, replace: boolean): BulkCommand {
-  const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), toPayload(entry), 'ABSTTL'];
+  const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), new Payload(entry)];
+  if (entry.expiresAt !== undefined) command.push('ABSTTL');
   if (replace) command.push('REPLACE');
   return command;
 }
@@ -167,7 +170,7 @@ const memoryOf = (entries: readonly Entry[]): number =>
 
 /** Estimates the extra memory that a batch needs while it is written: allocator rounding, query buffer and backlog. */
 const marginOf = (entries: readonly Entry[]): number =>
-  entries.reduce((sum, { memoryBytes, body }) => sum + memoryBytes / 2 + 2 * body.length, 0);
+  entries.reduce((sum, entry) => sum + entry.memoryBytes / 2 + 2 * bodyBytesOf(entry), 0);
 
 /** Keeps a restore below `maxmemory`, where the primary would evict live keys or refuse the programs' writes. */
 class MemoryGuard {

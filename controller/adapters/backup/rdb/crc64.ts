@@ -13,10 +13,10 @@ export class Crc64 {
   #low = 0;
   #high = 0;
 
-  update(bytes: Buffer, end: number): this {
+  update(bytes: Buffer, end: number, start = 0): this {
     let low = this.#low;
     let high = this.#high;
-    let at = 0;
+    let at = start;
     for (; at + 4 <= end; at += 4) {
       const a = 768 + ((low ^ (bytes[at] as number)) & 0xff);
       const b = 512 + (((low >>> 8) ^ (bytes[at + 1] as number)) & 0xff);
@@ -35,10 +35,10 @@ export class Crc64 {
     return this;
   }
 
-  /** Stores the checksum in the last eight bytes of `target`. */
-  seal(target: Buffer): Buffer {
-    target.writeInt32LE(this.#low, target.length - 8);
-    target.writeInt32LE(this.#high, target.length - 4);
+  /** Stores the checksum in the eight bytes of `target` before `end`. */
+  seal(target: Buffer, end = target.length): Buffer {
+    target.writeInt32LE(this.#low, end - 8);
+    target.writeInt32LE(this.#high, end - 4);
     return target;
   }
 }

@@ -1,21 +1,57 @@
 /** Decoders for the compact encodings inside RDB strings. Elements are returned as latin1, one character per byte. */
 
+/** An LZF instruction repeats output from at most this far back. */
+const lzfWindowBytes = 8_192;
+const lzfSliceBytes = 262_144;
+
 export function lzf(packed: Buffer, length: number): Buffer {
   const output = Buffer.allocUnsafe(length);
-  let to = 0;
-  for (let at = 0; at < packed.length;) {
-    const control = packed.readUInt8(at++);
-    if (control < 32) {
-      to += packed.copy(output, to, at, at + control + 1);
-      at += control + 1;
-      continue;
-    }
-    const end = to + 2 + (control >> 5) + (control >> 5 === 7 ? packed.readUInt8(at++) : 0);
-    const distance = ((control & 31) << 8) + packed.readUInt8(at++) + 1;
-    for (; to < end; to += 1) output[to] = output.readUInt8(to - distance);
-  }
-  if (to !== length) throw new RangeError('a compressed string has the wrong length');
+  const { read, written } = unpackLzf(packed, output, 0);
+  if (read !== packed.length || written !== length) throw wrongLength();
   return output;
+}
+
+/** As `lzf`, for a string that is too large to hold. */
+export async function* lzfSlices(packed: AsyncIterable<Buffer>, length: number): AsyncGenerator<Buffer> {
+  let [rest, window]: [Buffer, Buffer] = [Buffer.alloc(0), Buffer.alloc(0)];
+  let total = 0;
+  for await (const piece of packed) {
+    rest = Buffer.concat([rest, piece]);
+    for (;;) {
+      const output = Buffer.concat([window], lzfSliceBytes);
+      const { read, written } = unpackLzf(rest, output, window.length);
+      if (read === 0) break;
+      total += written - window.length;
+      yield output.subarray(window.length, written);
+      rest = rest.subarray(read);
+      window = output.subarray(Math.max(0, written - lzfWindowBytes), written);
+    }
+  }
+  if (rest.length > 0 || total !== length) throw wrongLength();
+}
+
+const wrongLength = (): RangeError => new RangeError('a compressed string has the wrong length');
+
+/** Writes to `output` from `start` on. Stops before an instruction that is incomplete, or that does not fit. */
+function unpackLzf(packed: Buffer, output: Buffer, start: number): { read: number; written: number } {
+  let at = 0;
+  let to = start;
+  while (at < packed.length) {
+    const control = packed[at] as number;
+    const isLiteral = control < 32;
+    const isLong = control >> 5 === 7;
+    const next = at + (isLiteral ? control + 2 : isLong ? 3 : 2);
+    if (next > packed.length) break;
+    const end =
+      to + (isLiteral ? control + 1 : 2 + (control >> 5) + (isLong ? (packed[at + 1] as number) : 0));
+    if (end > output.length) break;
+    const source = isLiteral ? packed : output;
+    let from = isLiteral ? at + 1 : to - ((control & 31) << 8) - (packed[next - 1] as number) - 1;
+    if (from < 0) throw new RangeError('a compressed string refers to data before its start');
+    while (to < end) output[to++] = source[from++] as number;
+    at = next;
+  }
+  return { read: at, written: to };
 }
 
 const integer = (bytes: Buffer, at: number, width: number): string =>

@@ -25,7 +25,24 @@ export interface Entry extends StoredValue {
   readonly expiresAt: bigint | undefined;
   /** An estimate of the memory that the key takes in a server. */
   readonly memoryBytes: number;
+  /** The size of the value's largest part that cannot be split, such as an element. */
+  readonly largestPartBytes: number;
+  /** Set if the value is too large to hold, and `body` is therefore empty: where the body is in the file. */
+  readonly span?: Span | undefined;
 }
+
+export interface Span {
+  readonly position: number;
+  readonly bytes: number;
+  readonly crc32: number;
+}
+
+/** The reader returns no larger body, so its memory does not depend on the size of a value. */
+const maxHeldBytes = 16_777_216;
+/** Nor does it return a compressed body with a larger part, which decoding would have to hold. */
+const maxHeldPartBytes = 2 * maxHeldBytes;
+
+export const bodyBytesOf = ({ span, body }: Entry): number => span?.bytes ?? body.length;
 
 export const hasExpired = (entry: Entry, now: number): boolean =>
   (entry.expiresAt !== undefined && entry.expiresAt <= now) || hasOnlyExpiredFields(entry, now);
@@ -129,6 +146,8 @@ export class RdbReader {
     let database = 0;
     let expiresAt: bigint | undefined;
     let metadata: Buffer | undefined;
+    const mayHold = (bytes: number): boolean =>
+      bytes <= maxHeldBytes && input.largestPartBytes <= maxHeldPartBytes;
     for (let type = yield Token.byte; type !== Opcode.end; type = yield Token.byte) {
       const tokens = type < Opcode.lowest ? undefined : tokensToSkip[type];
       if (tokens !== undefined) for (const token of tokens) yield token;
@@ -156,23 +175,30 @@ export class RdbReader {
         yield this.#keyFilter === undefined ? Token.skippedString : Token.string;
         const key = input.bytes;
         const isWanted = this.#keyFilter?.(key) === true;
-        if (isWanted) input.startRecording();
+        const { position } = input;
+        input.largestPartBytes = 0;
+        if (isWanted) input.startRecording(mayHold);
         if (type === ValueType.string) yield Token.skippedString;
         else if (type === ValueType.module) this.#modules.add(yield* moduleData(input));
         else yield* readValue(input, typeOf(type, version));
         this.#keys += 1;
-        const { memoryBytes } = input;
-        if (isWanted)
+        if (isWanted) {
+          const body = input.stopRecording();
+          const { memoryBytes, largestPartBytes, droppedChecksum: crc32 } = input;
+          const span = body.length > 0 ? undefined : { position, bytes: input.position - position, crc32 };
           this.#entries.push({
             database,
             key,
             expiresAt,
             memoryBytes,
+            largestPartBytes,
             metadata,
             type,
             version,
-            body: input.stopRecording(),
+            body,
+            span,
           });
+        }
         expiresAt = undefined;
         metadata = undefined;
       }

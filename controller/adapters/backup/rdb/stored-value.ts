@@ -1,5 +1,6 @@
 import { createHash, hash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
+import type { LazyArgument } from '../../../ports/direct-client.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
@@ -33,16 +34,29 @@ export function fromPayload(payload: Buffer): StoredValue {
 function metadataOf(payload: Buffer): Buffer | undefined {
   const scanner = new Scanner(keyMetadata);
   scanner.feed(payload.subarray(1));
-  return scanner.pendingBytes > footerBytes ? payload.subarray(0, -scanner.pendingBytes) : undefined;
+  const end = 1 + scanner.position;
+  return end < payload.length - footerBytes ? payload.subarray(0, end) : undefined;
 }
 
-export function toPayload({ metadata = noBytes, type, body, version }: StoredValue): Buffer {
-  const payload = Buffer.allocUnsafe(metadata.length + 1 + body.length + footerBytes);
-  payload.set(metadata);
-  payload[metadata.length] = type;
-  payload.set(body, metadata.length + 1);
-  payload.writeUInt16LE(version, payload.length - footerBytes);
-  return new Crc64().update(payload, payload.length - 8).seal(payload);
+/** The argument of RESTORE. It is written straight into the connection's buffer, which saves a copy of the value. */
+export class Payload implements LazyArgument {
+  readonly length: number;
+  readonly #value: StoredValue;
+
+  constructor(value: StoredValue) {
+    this.#value = value;
+    this.length = (value.metadata?.length ?? 0) + 1 + value.body.length + footerBytes;
+  }
+
+  writeTo(target: Buffer, start: number): void {
+    const { metadata, type, body, version } = this.#value;
+    const typeAt = start + (metadata?.copy(target, start) ?? 0);
+    const end = start + this.length;
+    target[typeAt] = type;
+    target.set(body, typeAt + 1);
+    target.writeUInt16LE(version, end - footerBytes);
+    new Crc64().update(target, end - 8, start).seal(target, end);
+  }
 }
 
 /**
@@ -108,7 +122,17 @@ function* oneString(): Grammar {
   yield Token.string;
 }
 
-export function bytesOf({ body }: StoredValue): Buffer {
+/** Returns what `RdbReader` reports as `largestPartBytes`. A value of unknown format is a single part. */
+export function largestPartOf({ type, version, body }: StoredValue): number {
+  const scanner = new Scanner(function* (input): Grammar {
+    if (type === ValueType.string) yield Token.skippedString;
+    else yield* readValue(input, typeOf(type, version));
+  });
+  attempt(() => scanner.feed(body));
+  return scanner.isComplete ? scanner.largestPartBytes : body.length;
+}
+
+function bytesOf({ body }: StoredValue): Buffer {
   const scanner = new Scanner(oneString);
   scanner.feed(body);
   return scanner.bytes;
@@ -131,14 +155,11 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
 }
 
 /** Calls `visit` for each element of the value. Returns false if the format is unknown. */
-export function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
+function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
   const scanner = new Scanner((input) => readValue(input, typeOf(type, version), visit));
   try {
-    for (let at = 0; at < body.length;) {
-      // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic time.
-      const end = at + Math.max(sliceBytes, scanner.pendingBytes);
-      scanner.feed(body.subarray(at, end));
-      at = end;
+    for (let at = 0; at < body.length; at += sliceBytes) {
+      scanner.feed(body.subarray(at, at + sliceBytes));
       yield;
     }
   } catch (cause) {

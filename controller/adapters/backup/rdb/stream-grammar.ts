@@ -14,18 +14,43 @@ const EntryFlag = { deleted: 1, sameFields: 2 } as const;
  * pending entries. Delivery times and counters are left out, because they differ between a primary and its replicas.
  */
 export function* stream(input: Scanner, revision: number, visit?: Visit): Grammar {
+  yield* streamEntries(input, visit);
+  const { lastId } = yield* streamCounters(input, revision);
+  visit?.(['last', lastId]);
+  yield* streamGroups(input, revision, visit);
+}
+
+/** The first of a stream's three sections. Visits the ID of each entry, followed by its fields and values. */
+export function* streamEntries(input: Scanner, visit?: Visit): Grammar {
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield Token.string;
     const firstId = input.bytes;
     yield visit === undefined ? Token.skippedString : Token.string;
     if (visit !== undefined) visitEntries(firstId, listpack(input.bytes), visit);
   }
+}
+
+export interface StreamCounters {
+  readonly lastId: string;
+  /** Absent in revision 1. */
+  readonly history?: { readonly maxDeletedId: string; readonly entriesAdded: bigint };
+}
+
+export function* streamCounters(input: Scanner, revision: number): Grammar<StreamCounters> {
   yield Token.length; // entries
   const lastId = yield* readId(input);
-  visit?.(['last', lastId]);
-  if (revision >= 2) yield* skipLengths(5); // first ID, highest deleted ID, entries added
+  if (revision < 2) return { lastId };
+  yield* readId(input); // first entry
+  const maxDeletedId = yield* readId(input);
+  return { lastId, history: { maxDeletedId, entriesAdded: input.exact(yield Token.length) } };
+}
+
+/** The last section: consumer groups and producers. No command writes them exactly, so they count as one part. */
+export function* streamGroups(input: Scanner, revision: number, visit?: Visit): Grammar {
+  const { memoryBytes } = input;
   for (let left = yield Token.length; left > 0; left -= 1) yield* readGroup(input, revision, visit);
   if (revision >= 4) yield* skipProducers();
+  input.largestPartBytes = Math.max(input.largestPartBytes, input.memoryBytes - memoryBytes);
 }
 
 function* readId(input: Scanner): Grammar<string> {
@@ -86,11 +111,12 @@ function visitEntries(firstId: Buffer, elements: readonly string[], visit: Visit
   };
   const next = (): string => elements[at++] ?? '0';
   const fields = take(Number(next()));
+  const firstHalves = [firstId.readBigUInt64BE(0), firstId.readBigUInt64BE(8)];
   for (at += 1; at < elements.length; at += 1) {
     const flags = Number(next());
-    const entryId = [0, 8].map((half) => BigInt.asUintN(64, firstId.readBigUInt64BE(half) + BigInt(next())));
-    const pairs =
-      flags & EntryFlag.sameFields ? fields.flatMap((field) => [field, next()]) : take(2 * Number(next()));
-    if (!(flags & EntryFlag.deleted)) visit([entryId.join('-'), ...pairs]);
+    const parts = [firstHalves.map((half) => BigInt.asUintN(64, half + BigInt(next()))).join('-')];
+    if (flags & EntryFlag.sameFields) for (const field of fields) parts.push(field, next());
+    else for (const text of take(2 * Number(next()))) parts.push(text);
+    if (!(flags & EntryFlag.deleted)) visit(parts);
   }
 }

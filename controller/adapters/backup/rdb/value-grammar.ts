@@ -50,7 +50,8 @@ export type Visit = (
   parts: readonly string[],
 ) => void;
 
-const streams: readonly number[] = [
+/** The stream types, from format revision 1 on. */
+export const streamTypes: readonly number[] = [
   ValueType.stream1,
   ValueType.stream2,
   ValueType.stream3,
@@ -59,12 +60,21 @@ const streams: readonly number[] = [
 ];
 const plainListNode = 1;
 
+/** The tokens of one element, for the types that store millions of elements one by one. */
+const elementTokens: Readonly<Record<number, readonly number[]>> = {
+  [ValueType.set]: [Token.skippedString],
+  [ValueType.zset]: [Token.skippedString, 8],
+  [ValueType.hash]: [Token.skippedString, Token.skippedString],
+};
+
 const textOf = (input: Scanner): string => input.bytes.toString('latin1');
 
 /**
  * Parses one RDB collection of a built-in type; each `yield` reads a token. Without `visit`, the value is only skipped.
  */
 export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar {
+  const tokens = elementTokens[type];
+  if (visit === undefined && tokens !== undefined) return yield* input.skip(yield Token.length, tokens);
   const stringToken = visit === undefined ? Token.skippedString : Token.string;
   switch (type) {
     case ValueType.set:
@@ -98,8 +108,12 @@ export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar
     case ValueType.array:
       return yield* readArray(input, visit);
     default:
-      if (!streams.includes(type)) return yield* readCompact(input, type, visit);
-      return yield* stream(input, streams.indexOf(type) + 1, visit && ((parts) => visit('stream', parts)));
+      if (!streamTypes.includes(type)) return yield* readCompact(input, type, visit);
+      return yield* stream(
+        input,
+        streamTypes.indexOf(type) + 1,
+        visit && ((parts) => visit('stream', parts)),
+      );
   }
 }
 

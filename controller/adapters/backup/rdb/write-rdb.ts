@@ -8,11 +8,13 @@ import { firstValkeyVersion } from './value-grammar.ts';
  */
 const blockBytes = 262_144;
 
-function encodeLength(length: number): Buffer {
+export function encodeLength(length: number): Buffer {
   if (length < 0x40) return Buffer.of(length);
   if (length < 0x4000) return Buffer.of(0x40 | (length >> 8), length & 0xff);
-  const encoded = Buffer.alloc(5, 0x80);
-  encoded.writeUInt32BE(length, 1);
+  const is64Bit = length > 0xffffffff;
+  const encoded = is64Bit ? Buffer.alloc(9, 0x81) : Buffer.alloc(5, 0x80);
+  if (is64Bit) encoded.writeBigUInt64BE(BigInt(length), 1);
+  else encoded.writeUInt32BE(length, 1);
   return encoded;
 }
 
@@ -29,7 +31,7 @@ export function rdbHeader(flavor: string, writer: string, version: number): Buff
 
 export const rdbDatabase = (database: number): Buffer[] => [Buffer.of(Opcode.select), encodeLength(database)];
 
-type StoredKey = Omit<Entry, 'database' | 'memoryBytes'>;
+type StoredKey = Omit<Entry, 'database' | 'memoryBytes' | 'largestPartBytes'>;
 
 export function rdbEntry({ key, metadata, type, body, expiresAt }: StoredKey): Buffer[] {
   const entry = [Buffer.of(type), ...encodeString(key), body];

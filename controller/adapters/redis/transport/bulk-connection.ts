@@ -36,9 +36,9 @@ export class BulkConnection implements BulkClient {
   }
 
   async send(commands: Iterable<BulkCommand>): Promise<BulkReply[]> {
-    const { bytes, count } = encode(commands);
-    this.#socket.setTimeout(this.#timeoutMs).write(bytes);
+    this.#socket.setTimeout(this.#timeoutMs);
     try {
+      const count = encode(commands, (block) => this.#socket.write(block));
       const replies = await this.#receive(count);
       this.#socket.setTimeout(0);
       return replies;
@@ -90,20 +90,29 @@ export class BulkConnection implements BulkClient {
 /** Room for a type character, a length and two line ends. */
 const framingBytes = 16;
 
-/** Encodes commands as RESP, one at a time, so that none lives long enough to burden the garbage collector. */
-function encode(commands: Iterable<BulkCommand>): { bytes: Buffer; count: number } {
-  let out = Buffer.allocUnsafe(65_536);
+const blockBytes = 32_768;
+
+/**
+ * Encodes commands as RESP, and returns their number. It takes one at a time, so that none lives long enough to burden
+ * the garbage collector. Each block is written at once, so that the server works while the next one is encoded.
+ */
+function encode(commands: Iterable<BulkCommand>, write: (block: Buffer) => void): number {
+  let out = Buffer.allocUnsafe(blockBytes);
   let [at, count] = [0, 0];
   for (const command of commands) {
-    let end = at + framingBytes;
-    for (const argument of command) end += argument.length + framingBytes;
-    if (end > out.length) out = Buffer.concat([out], end + out.length);
+    let bytes = framingBytes;
+    for (const argument of command) bytes += argument.length + framingBytes;
+    if (at + bytes > out.length) {
+      write(out.subarray(0, at));
+      [out, at] = [Buffer.allocUnsafe(Math.max(blockBytes, bytes)), 0];
+    }
     at = writeHeader(out, at, star, command.length);
     for (const argument of command)
       at = writeLine(out, writeHeader(out, at, dollar, argument.length), argument);
     count += 1;
   }
-  return { bytes: out.subarray(0, at), count };
+  write(out.subarray(0, at));
+  return count;
 }
 
 // For a few bytes, the loops below are several times faster than Buffer's methods.
@@ -113,8 +122,10 @@ function writeHeader(out: Buffer, at: number, type: number, length: number): num
   return writeLine(out, at + 1, String(length));
 }
 
-function writeLine(out: Buffer, at: number, content: string | Buffer): number {
-  if (typeof content !== 'string') out.set(content, at);
+function writeLine(out: Buffer, at: number, content: BulkCommand[number]): number {
+  if (content instanceof Uint8Array) out.set(content, at);
+  else if (typeof content !== 'string') content.writeTo(out, at);
+  else if (content.length > 32) out.write(content, at, 'latin1');
   else for (let index = 0; index < content.length; index += 1) out[at + index] = content.charCodeAt(index);
   const end = at + content.length;
   out[end] = carriageReturn;

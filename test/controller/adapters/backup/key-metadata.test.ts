@@ -4,7 +4,7 @@ import { RdbReader } from '../../../../controller/adapters/backup/rdb/read-rdb.t
 import {
   fromPayload,
   isSameValue,
-  toPayload,
+  Payload,
 } from '../../../../controller/adapters/backup/rdb/stored-value.ts';
 import { rdbEntry } from '../../../../controller/adapters/backup/rdb/write-rdb.ts';
 
@@ -21,7 +21,9 @@ for (const chunks of [[file], [...file].map((byte) => Buffer.of(byte))])
     const [a, b] = chunks.flatMap((chunk) => reader.feed(chunk));
     assert.partialDeepStrictEqual(reader.end(), { keys: 2, modules: ['META-TAG1'] });
     assert.ok(a && b);
-    assert.deepEqual(toPayload(a), dump);
+    const payload = Buffer.alloc(new Payload(a).length);
+    new Payload(a).writeTo(payload, 0);
+    assert.deepEqual(payload, dump);
     assert.ok(isSameValue(a, fromPayload(dump), 0));
     assert.ok(!isSameValue(a, { ...a, metadata: undefined }, 0));
     assert.ok(file.includes(Buffer.concat([{ ...a, ...fromPayload(dump) }, b].flatMap(rdbEntry))));
