@@ -1,7 +1,8 @@
 import { inspect } from 'node:util';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { benchBackup } from './backup.ts';
-import { benchKeys } from './backups/keys.ts';
+import { dataShapes } from './backups/data-shapes.ts';
+import { benchKeys, type KeysOptions } from './backups/keys.ts';
 import { benchSftp } from './backups/sftp.ts';
 import { benchSnapshot } from './backups/snapshot.ts';
 import type { BenchOptions } from './bench-run.ts';
@@ -277,11 +278,16 @@ function program(): Command {
     });
   bench
     .command('keys')
-    .description('CPU and memory of diff and restore --keys')
-    .option('--reference <folder>', 'compare with this checkout of c86ff7c, with its packages installed')
-    .option('--keys <number>', 'how many', positiveInteger, 1_000_000)
-    .action(async (flags: { keys: number; reference?: string; json?: boolean }) => {
-      const result = await benchKeys(flags, contest);
+    .description('backup, diff and restore --keys by the shape of the data, beside redis-cli')
+    .addOption(
+      new Option('--shape <name...>', 'only these')
+        .choices(Object.keys(dataShapes))
+        .default(Object.keys(dataShapes)),
+    )
+    .option('--megabytes <number...>', 'how much data; 160 are a million small keys', ['16', '160'])
+    .option('--checkout <folder>', 'measure this checkout instead, with its packages installed')
+    .action(async (flags: Omit<KeysOptions, 'megabytes'> & { megabytes: string[]; json?: boolean }) => {
+      const result = await benchKeys({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });

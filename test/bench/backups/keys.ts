@@ -1,80 +1,132 @@
-import assert from 'node:assert/strict';
+/** `backup`, `diff` and `restore --keys` for each shape of data, beside `redis-cli --rdb` and `redis-cli --pipe`. */
+import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Redis } from 'ioredis';
 import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
-import { runCommand } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
-import { type Contest, own } from '../contest.ts';
+import { type Contest, own, ratioOf } from '../contest.ts';
+import { type Cost, costOf } from './command-cost.ts';
+import { type DataShape, dataShapes } from './data-shapes.ts';
 
-/** The speed-up over c86ff7c that a million keys should show. */
-const mark = 5;
+const marks = { backupTimesRdb: 3, restoreTimesPipe: 2, peakMb: 768 };
 const limitMs = 1_800_000;
 
-interface Cost {
-  readonly seconds: number;
-  readonly cpuSeconds: number;
-  readonly peakMb: number;
+export interface KeysOptions {
+  readonly shape: readonly DataShape[];
+  readonly megabytes: readonly number[];
+  /** The checkout whose commands are measured. Absent: this one. */
+  readonly checkout?: string;
 }
 
-interface Row {
-  readonly own: Cost | undefined;
-  readonly reference?: Cost | undefined;
-  readonly cpuRatio?: number | undefined;
-}
+type Costs = Partial<
+  Record<'backup' | 'rdb' | 'diff' | 'restore' | 'pipe' | 'replace' | 'pipeReplace', Cost | undefined>
+>;
+type Ratios = Record<'backupTimesRdb' | 'restoreTimesPipe' | 'replaceTimesPipe', number | undefined>;
+type Row = { readonly shape: DataShape; readonly megabytes: number } & Costs & Ratios;
 
-const reportUsage =
-  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
-const rounded = (value: number): number => Math.round(value * 10) / 10;
-
-/** `diff` and `restore --keys`, in turn with the reference, if any. CPU and memory are those of the command's own process. */
 export async function benchKeys(
-  { keys, reference }: { readonly keys: number; readonly reference?: string },
+  options: KeysOptions,
   contest: Contest,
-): Promise<{ ok: boolean; keys: number; diff: Row; restore: Row }> {
+): Promise<{ ok: boolean; rows: Row[] }> {
   putRedisOnPath();
-  const stage = await GroupStage.start();
-  const run = async (checkout: string, args: readonly string[], expected: string): Promise<Cost> => {
-    contest.progress(`${args[0]} in ${checkout}`);
-    const command = [process.execPath, '--import', reportUsage, join(checkout, 'controller/main.ts')];
-    const began = performance.now();
-    const { out, err } = await runCommand(['--file', stage.file, ...args, '--to', stage.folder, '--json'], {
-      command,
-    });
-    assert.ok(out.includes(`"${expected}":${keys}`), out + err);
-    const usage = JSON.parse(err.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
-    return {
-      seconds: rounded((performance.now() - began) / 1e3),
-      cpuSeconds: rounded((usage.userCPUTime + usage.systemCPUTime) / 1e6),
-      peakMb: Math.round(usage.maxRSS / 1024),
-    };
+  const rows: Row[] = [];
+  for (const shape of options.shape)
+    for (const megabytes of options.megabytes) {
+      const stage = await GroupStage.start({ server: { config: ['repl-diskless-sync-delay 0'] } });
+      const costs = await measure(stage, { ...options, shape, megabytes }, contest).finally(() =>
+        stage.stop(),
+      );
+      rows.push({
+        shape,
+        megabytes,
+        backupTimesRdb: ratioOf(costs.backup?.seconds, costs.rdb?.seconds),
+        restoreTimesPipe: ratioOf(costs.restore?.seconds, costs.pipe?.seconds),
+        replaceTimesPipe: ratioOf(costs.replace?.seconds, costs.pipeReplace?.seconds),
+        ...costs,
+      });
+      contest.progress(JSON.stringify(rows.at(-1)));
+    }
+  // With little data, the start of the command takes most of its time.
+  const largest = rows.filter(({ megabytes }) => megabytes === Math.max(...options.megabytes));
+  return { ok: largest.every(meetsMarks), rows };
+}
+
+const meetsMarks = (row: Row): boolean =>
+  (row.backupTimesRdb ?? 0) <= marks.backupTimesRdb &&
+  Math.max(row.restoreTimesPipe ?? 0, row.replaceTimesPipe ?? 0) <= marks.restoreTimesPipe &&
+  [row.diff, row.restore, row.replace].every((cost) => (cost?.peakMb ?? 0) <= marks.peakMb);
+
+async function measure(
+  stage: GroupStage,
+  {
+    shape,
+    megabytes,
+    checkout = join(import.meta.dirname, '../../..'),
+  }: Pick<Row, 'shape' | 'megabytes'> & Pick<KeysOptions, 'checkout'>,
+  contest: Contest,
+): Promise<Costs> {
+  const { primary, replica } = stage.pair;
+  // A standby would only compete for the cores.
+  await replica.kill();
+  const admin = await primary.admin();
+  for (let part = 0; part < megabytes; part += 1) await dataShapes[shape](admin, part);
+  const keys = await admin.dbsize();
+  const understudy = (expected: RegExp, ...args: string[]): Promise<Cost | undefined> => {
+    const command = [join(checkout, 'deploy/understudy'), '--file', stage.file];
+    return contest.attempt(
+      own,
+      () => costOf(primary, [...args, '--to', stage.folder], { command, expected }),
+      limitMs,
+    );
   };
-  const here = join(import.meta.dirname, '../../..');
-  const inTurn = async (measure: (checkout: string) => Promise<Cost>): Promise<Row> => {
-    const ours = await contest.attempt(own, () => measure(here), limitMs);
-    if (reference === undefined) return { own: ours };
-    const theirs = await contest.attempt('reference', () => measure(reference), limitMs);
-    return {
-      own: ours,
-      reference: theirs,
-      cpuRatio: ours && theirs && rounded(theirs.cpuSeconds / ours.cpuSeconds),
-    };
+  const redisCli = (
+    expected: RegExp,
+    args: string[],
+    input: number | 'ignore' = 'ignore',
+  ): Promise<Cost | undefined> => {
+    const command = ['redis-cli', '-p', String(primary.port)];
+    const env = { REDISCLI_AUTH: primary.password };
+    const run = () =>
+      costOf(primary, args, { command, env, expected, spawn: { stdio: [input, 'pipe', 'pipe'] } });
+    return contest.attempt('redis-cli', run, limitMs);
   };
-  try {
-    await stage.runController();
-    await stage.endController();
-    const admin = await stage.pair.primary.admin();
-    const fill =
-      "for i = ARGV[1], ARGV[2] do redis.call('set', 'order:' .. i, redis.sha1hex(i) .. redis.sha1hex(-i)) end";
-    for (let done = 0; done < keys; done += 10_000)
-      await admin.eval(fill, 0, done + 1, Math.min(keys, done + 10_000));
-    await run(here, ['backup', '--from', 'a'], 'keys');
-    const diff = await inTurn((checkout) => run(checkout, ['diff', 'latest'], 'compared'));
-    const restore = await inTurn(async (checkout) => {
-      await admin.flushall('ASYNC');
-      return run(checkout, ['restore', 'latest', '--keys', '*'], 'restored');
-    });
-    const ok = [diff, restore].every(({ cpuRatio }) => cpuRatio === undefined || cpuRatio >= mark);
-    return { ok, keys, diff, restore };
-  } finally {
-    await stage.stop();
-  }
+  const commands = join(stage.folder, 'commands');
+  // A single huge key is written in parts so as not to stall the primary, which one RESTORE cannot be compared with.
+  const pipe = async (): Promise<Cost | undefined> => {
+    if (keys === 1) return undefined;
+    await using file = await open(commands);
+    return await redisCli(/errors: 0/, ['--pipe'], file.fd);
+  };
+  const restore = (...args: string[]) =>
+    understudy(new RegExp(`${keys} keys? \\w+ copied`), 'restore', 'latest', '--keys', '*', ...args);
+  if (keys > 1) await writeFile(commands, restoreCommands(admin));
+  const costs: Costs = {
+    rdb: await redisCli(/success/, ['--rdb', join(stage.folder, 'plain.rdb')]),
+    backup: await understudy(/It was loaded again/, 'backup', '--from', 'a'),
+    diff: await understudy(/with the same value|did not compare/, 'diff', 'latest'),
+    pipeReplace: await pipe(),
+    replace: await restore('--replace'),
+  };
+  await admin.flushall();
+  costs.pipe = await pipe();
+  await admin.flushall();
+  admin.disconnect();
+  return { ...costs, restore: await restore() };
+}
+
+const scanAsCommands = String.raw`
+  local found, commands = redis.call('scan', ARGV[1], 'count', 2000), {}
+  local function bulk(text) return '$' .. #text .. '\r\n' .. text .. '\r\n' end
+  for at, key in ipairs(found[2]) do
+    commands[at] = '*5\r\n' .. bulk('RESTORE') .. bulk(key) .. bulk('0') .. bulk(redis.call('dump', key)) .. bulk('REPLACE')
+  end
+  return {found[1], table.concat(commands)}`;
+
+async function* restoreCommands(redis: Redis): AsyncGenerator<Buffer> {
+  let cursor = '0';
+  do {
+    const [next, commands] = (await redis.callBuffer('EVAL', scanAsCommands, 0, cursor)) as [Buffer, Buffer];
+    cursor = String(next);
+    yield commands;
+  } while (cursor !== '0');
 }
