@@ -188,6 +188,7 @@ for need in "$@"; do
     exim) unpacked usr/sbin/exim4 exim4-daemon-light exim4-base libidn12 libnss-wrapper ;;
     pgbouncer) unpacked usr/sbin/pgbouncer pgbouncer libc-ares2 libevent-2.1-7 ;;
     haproxy) unpacked usr/sbin/haproxy haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1 ;;
+    nginx) unpacked usr/sbin/nginx nginx ;;
     docker) docker_engine ;;
     podman) unpacked usr/bin/podman podman conmon crun libsubid4 libgpgme11 libassuan0 libglib2.0-0 libyajl2 ;;
     docker-registry) unpacked usr/bin/docker-registry docker-registry ;;

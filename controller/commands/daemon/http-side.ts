@@ -52,7 +52,6 @@ export function httpSide(options: HttpOptions, context: HttpContext): HttpSide {
     whyNotReady,
     storedKeys: () => context.directory.groups().map(({ key }) => key),
     masker: log.masker,
-    isSecure: httpCertFrom !== undefined,
     control,
   });
   const warn = certificateLog(log);

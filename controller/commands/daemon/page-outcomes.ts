@@ -1,43 +1,48 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
-import { describeChange } from '../../../reconcilers/report/change-lines.ts';
-import type { GroupFeed } from '../../serve/page/group-feed.ts';
-import type { Outcome } from '../../serve/page/page-server.ts';
+import { describeChange, sentences } from '../../../reconcilers/report/change-lines.ts';
+import type { Outcome, StoredRequest } from '../../serve/page/page-server.ts';
 import type { GroupView } from '../../serve/render/group-view.ts';
-import { type MoveVerdict, moveVerdict } from '../operations/move-verdict.ts';
+import { type MoveVerdict, moveStep, moveVerdict } from '../operations/move-verdict.ts';
 
-/** How long (ms) a request waits for its outcome. The browser gives up after 30 s, as some proxies do. */
-const waitMs = 20_000;
-const recheckMs = 200;
+/** How long (s) a request may take, apart from the trial of the programs, before its outcome counts as unknown. */
+const waitSeconds = 60;
 
-async function firstOutcome(
-  feed: GroupFeed,
-  key: string,
-  check: (view: GroupView) => Outcome | undefined,
-): Promise<Outcome> {
-  const deadline = performance.now() + waitMs;
-  while (performance.now() < deadline) {
-    const view = feed.groupView(key);
-    const outcome = view && check(view);
-    if (outcome !== undefined) return outcome;
-    await delay(recheckMs, undefined, { ref: false });
-  }
-  const message = `The request is stored, but its outcome was unknown after ${waitMs / 1000} s. The group's page shows its progress.`;
-  return { level: 'warn', message };
+const waiting = (message = 'waiting for the controller'): Outcome => ({ level: 'waiting', message });
+
+function storedRequest(
+  latestView: () => GroupView | undefined,
+  seconds: number,
+  check: (view: GroupView) => Outcome,
+): StoredRequest {
+  const deadline = performance.now() + seconds * 1000;
+  const message = `The request is stored, but its outcome was unknown after ${seconds} s. The group's page shows its progress.`;
+  return {
+    outcome: () => {
+      const view = latestView();
+      const outcome = view === undefined ? waiting() : check(view);
+      return outcome.level === 'waiting' && performance.now() > deadline
+        ? { level: 'warn', message }
+        : outcome;
+    },
+  };
 }
 
-export const pauseOutcome = (feed: GroupFeed, key: string, isPaused: boolean): Promise<Outcome> =>
-  firstOutcome(feed, key, ({ situation }) =>
+export const storedPause = (latestView: () => GroupView | undefined, isPaused: boolean): StoredRequest =>
+  storedRequest(latestView, waitSeconds, ({ situation }) =>
     situation.spec.paused === isPaused
       ? { level: 'good', message: `The group is ${isPaused ? 'paused' : 'resumed'}.` }
-      : undefined,
+      : waiting(),
   );
 
-/** `before` is the status at the request. */
-export const moveOutcome = (feed: GroupFeed, key: string, to: string, before: Status): Promise<Outcome> =>
-  firstOutcome(feed, key, ({ recorded }) => {
+/** The last argument is the view at the request. */
+export const storedMove = (
+  latestView: () => GroupView | undefined,
+  to: string,
+  { recorded: before, situation }: GroupView,
+): StoredRequest =>
+  storedRequest(latestView, waitSeconds + situation.spec.switchover.trialSeconds, ({ recorded }) => {
     const verdict = moveVerdict(before, recorded, to);
-    return verdict && describeVerdict(verdict, to, before);
+    return verdict === undefined ? waiting(moveStep(recorded, to)) : describeVerdict(verdict, to, before);
   });
 
 function describeVerdict(verdict: MoveVerdict, to: string, before: Status): Outcome {
@@ -48,7 +53,7 @@ function describeVerdict(verdict: MoveVerdict, to: string, before: Status): Outc
         losses = [],
         severity = 'info',
       } = verdict.record ? describeChange(verdict.record, before) : {};
-      const message = [`${to} is primary now.`, ...downtime, ...losses].join(' ');
+      const message = `${to} is primary now. ${sentences([...downtime, ...losses])}`.trimEnd();
       return { level: severity === 'info' ? 'good' : 'warn', message };
     }
     case 'rolledBack':

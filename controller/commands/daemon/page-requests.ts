@@ -9,7 +9,7 @@ import { partsOf } from '../../serve/render/wrap.ts';
 import { usingGroup } from '../access/open-group.ts';
 import { isPrimaryAlready, moveRequest, submitMove, whyRefused } from '../operations/move-request.ts';
 import { setPaused } from '../operations/set-paused.ts';
-import { moveOutcome, pauseOutcome } from './page-outcomes.ts';
+import { storedMove, storedPause } from './page-outcomes.ts';
 
 /** Implements the web UI's plan, switchover and pause, through the same interface as the commands. */
 export function pageRequests(
@@ -42,11 +42,11 @@ export function pageRequests(
         : { message: `The group has no node ${shellWord(to)}.` };
       if (refusal !== undefined) throw new UnderstudyError('EditFailed', refusal.message);
       await usingGroup(choiceOf(view.document), (access) => submitMove(access, request));
-      return { outcome: () => moveOutcome(feed, key, to, view.recorded) };
+      return storedMove(() => feed.groupView(key), to, view);
     },
     pause: async (key, isPaused) => {
       await usingGroup(choiceOf(viewOf(key).document), (access) => setPaused(access, isPaused));
-      return { outcome: () => pauseOutcome(feed, key, isPaused) };
+      return storedPause(() => feed.groupView(key), isPaused);
     },
   };
 }

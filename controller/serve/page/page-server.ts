@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
@@ -19,13 +19,14 @@ type PlannedMove =
   | { readonly ok: false; readonly words: readonly TextPart[] };
 
 export interface Outcome {
-  readonly level: 'good' | 'warn' | 'bad';
+  /** `waiting`: the request has not ended yet, and the message gives its progress. */
+  readonly level: 'waiting' | 'good' | 'warn' | 'bad';
   readonly message: string;
 }
 
-interface StoredRequest {
-  /** Waits a limited time for the controller to carry out the request. */
-  outcome(): Promise<Outcome>;
+export interface StoredRequest {
+  /** How far the controller has got with it now. */
+  outcome(): Outcome;
 }
 
 /** The actions of a logged-in user. They throw UnderstudyError if the request cannot be stored. */
@@ -38,7 +39,6 @@ export interface PageRequests {
 export interface PageOptions extends StateSource {
   /** Absent: the web UI is read-only. */
   readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests } | undefined;
-  readonly isSecure: boolean;
   readonly masker: Masker;
 }
 
@@ -49,8 +49,8 @@ const files = [
   'chart.js',
   'control.js',
   'element.js',
-  'outcome.js',
   'overview.js',
+  'request.js',
   'icon.svg',
 ];
 const types: Readonly<Record<string, string>> = {
@@ -71,12 +71,15 @@ const safeHeaders = {
 /** The interval (ms) between updates to a browser. */
 const refreshMs = 1_000;
 const maxBodyLength = 10_000;
+const maxStoredRequests = 100;
 
 /** Serves the web UI: its files, its event stream and its actions. */
 export class PageServer {
   readonly #options: PageOptions;
   /** A browser shares cookies among the ports of a host, so each process needs a name of its own. */
   readonly #cookieName = `understudy-${randomBytes(6).toString('hex')}`;
+  /** The latest requests by ID. A browser polls for the outcome, since a switchover can outlast a proxy's timeout. */
+  readonly #storedRequests = new Map<string, StoredRequest>();
 
   constructor(options: PageOptions) {
     this.#options = options;
@@ -137,7 +140,11 @@ export class PageServer {
         'The web UI is read-only. To enable actions, start the controller with --http-token-from FILE; in Kubernetes, use kubectl.',
       );
     // CSRF check: another site cannot send JSON here without a CORS preflight, nor hide its origin.
-    if (!isSameOriginJson(request)) return refusal(403, 'Cross-origin requests are not allowed.');
+    if (!isSameOriginJson(request))
+      return refusal(
+        403,
+        'Cross-origin requests are not allowed. A reverse proxy must use HTTPS, or pass on the Host header.',
+      );
     const body = await bodyOf(request);
     if (body === undefined) return refusal(400, 'The request is malformed.');
     const id = cookieOf(request, this.#cookieName);
@@ -145,7 +152,7 @@ export class PageServer {
     try {
       if (action === 'login') {
         const from = request.socket.remoteAddress ?? '';
-        return this.#login(response, await sessions.open(String(body.token ?? ''), from));
+        return this.#login(request, response, await sessions.open(String(body.token ?? ''), from));
       }
       if (action === 'logout') {
         sessions.close(id);
@@ -153,17 +160,38 @@ export class PageServer {
       }
       if (!(await sessions.isAuthorized(id)))
         return refusal(401, 'You are not logged in, or your session has expired.');
-      return await runAction(requests, action, body);
+      if (action === 'outcome') return this.#outcomeOf(String(body.id));
+      const result = await runAction(requests, action, body);
+      return 'outcome' in result ? this.#outcomeOf(this.#remember(result)) : result;
     } catch (cause) {
-      if (cause instanceof UnderstudyError) return refusal(409, cause.message);
-      throw cause;
+      if (!(cause instanceof UnderstudyError)) throw cause;
+      return cause.code === 'StoreUnavailable' ? unknownOutcome(cause.message) : refusal(409, cause.message);
     }
   }
 
-  #login(response: ServerResponse, opened: Awaited<ReturnType<Sessions['open']>>): Reply {
+  #remember(request: StoredRequest): string {
+    const id = randomUUID();
+    this.#storedRequests.set(id, request);
+    const [oldest = id] = this.#storedRequests.keys();
+    if (this.#storedRequests.size > maxStoredRequests) this.#storedRequests.delete(oldest);
+    return id;
+  }
+
+  #outcomeOf(id: string): Reply {
+    const request = this.#storedRequests.get(id);
+    if (request === undefined) return refusal(404, 'Unknown request.');
+    return { status: 200, body: { ok: true, id, ...request.outcome() } };
+  }
+
+  #login(
+    request: IncomingMessage,
+    response: ServerResponse,
+    opened: Awaited<ReturnType<Sessions['open']>>,
+  ): Reply {
     if (opened === 'tooMany') return refusal(429, 'Too many failed logins. Try again in a minute.');
     if (opened === 'wrong') return refusal(401, 'Invalid token.');
-    const secure = this.#options.isSecure ? '; Secure' : '';
+    // Only the browser knows whether a proxy in front of us uses TLS.
+    const secure = request.headers.origin?.startsWith('https:') ? '; Secure' : '';
     response.setHeader(
       'set-cookie',
       `${this.#cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
@@ -177,11 +205,21 @@ type Reply = { readonly status: number; readonly body: object };
 const accepted: Reply = { status: 200, body: { ok: true } };
 const refusal = (status: number, message: string): Reply => ({ status, body: { ok: false, message } });
 
+/** A store that fails may have taken the request, or a part of it. */
+const unknownOutcome = (why: string): Reply => ({
+  status: 503,
+  body: {
+    ok: false,
+    level: 'warn',
+    message: `${why} The outcome is unknown, so check the group before you repeat the request.`,
+  },
+});
+
 async function runAction(
   requests: PageRequests,
   action: string,
   { group, to, confirm, kind, paused }: Readonly<Record<string, unknown>>,
-): Promise<Reply> {
+): Promise<Reply | StoredRequest> {
   const key = String(group ?? '');
   if (action === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
   if (action === 'switchover') {
@@ -192,14 +230,10 @@ async function runAction(
         409,
         `The primary of ${key} has stopped working, so this would be a failover, which may lose writes. Nothing was requested.`,
       );
-    return outcomeOf(await requests.switchover(key, String(to ?? '')));
+    return requests.switchover(key, String(to ?? ''));
   }
-  if (action === 'pause') return outcomeOf(await requests.pause(key, paused === true));
+  if (action === 'pause') return requests.pause(key, paused === true);
   return refusal(404, 'Unknown action.');
-}
-
-async function outcomeOf(request: StoredRequest): Promise<Reply> {
-  return { status: 200, body: { ok: true, ...(await request.outcome()) } };
 }
 
 async function sendFile(response: ServerResponse, name: string): Promise<void> {

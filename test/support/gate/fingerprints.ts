@@ -18,8 +18,9 @@ const git = (...args: readonly string[]): string => execFileSync('git', args, { 
 
 /** Tests run these blocks of the guides, and find them by heading. The rest of the docs is prose. */
 const blocksIn = (page: string): string =>
-  page.match(/^##+ .*|^```(?:yaml|haproxy|sql|php|python|ruby|js\n|sh\n# on )[\s\S]*?^```/gm)?.join('\n') ??
-  '';
+  page
+    .match(/^##+ .*|^```(?:yaml|haproxy|nginx|sql|php|python|ruby|js\n|sh\n# on )[\s\S]*?^```/gm)
+    ?.join('\n') ?? '';
 
 const filesOf = (tree: string): { mode: string; blob: string; path: string }[] =>
   [...git('ls-tree', '-rz', tree).matchAll(/(\d+) \w+ (\w+)\t([^\0]+)\0/g)].map(

@@ -96,7 +96,7 @@ const slow: readonly string[] = [
   'checkers/simulator/fence-rule',
   'compat/{chart,database,requests,stored/{git,journal,mixed-controllers,older-files,parts,shared-database}}',
   'checkers/{advice/{fences,lived-in,on-redis},crash-points/crash-points}',
-  'controller/{commands/{access/postgres-commands,git/{commits-that-move,follower,run-git,sync-programs},demo/traffic/traffic},serve/page/{groups,page,requests},loop/tasks/{lifetime,other-user}}',
+  'controller/{commands/{access/postgres-commands,git/{commits-that-move,follower,run-git,sync-programs},demo/traffic/traffic},serve/page/{follower,groups,login,page,proxy,requests},loop/tasks/{lifetime,other-user}}',
   'controller/{adapters/backup/{join-parts,keys,large-values},conformance/postgres,commands/daemon/{file-faults,setting-findings,store-logins,stored-sockets}}',
   'controller/commands/cli/{absent-controller,backup,bug-report,clients-follow,disconnected-clients,dismiss,doctor-backups,drain}',
   'controller/commands/cli/{findings,hold,hung-program,mistaken-start,node-command,preview,rehearse,removed-primary,rollout,rotate-password,usage}',

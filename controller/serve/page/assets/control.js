@@ -1,28 +1,11 @@
 import { el, words } from './element.js';
-import { track } from './outcome.js';
+import { announceEnd, ask, track } from './request.js';
 
 const dialog = () => document.getElementById('ask');
 let drawn = '';
 const verbs = { switchover: 'Switch', failover: 'Fail' };
 
-const timeoutMs = 30_000;
 const noAnswer = { ok: false, message: 'The controller did not answer.' };
-
-/** Resolves with the controller's answer, or undefined without one. A proxy's error page is none. */
-async function ask(what, body) {
-  try {
-    const response = await fetch(`/ask/${what}`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    const answer = await response.json();
-    return typeof answer.ok === 'boolean' ? answer : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 const close = () => dialog().close();
 const cancel = () => el('button', { type: 'button', click: close }, 'Cancel');
@@ -69,6 +52,7 @@ function logIn() {
     const { ok, message } = (await ask('login', { token: token.value })) ?? noAnswer;
     if (!ok) note.textContent = message;
     else if (note.isConnected) close();
+    announceEnd();
   };
   const label = el('label', { for: 'token' }, 'Token (--http-token-from)');
   present('Log in', form([label, token, note], { button: 'Log in', send }));
@@ -76,6 +60,7 @@ function logIn() {
 
 async function logOut() {
   if ((await ask('logout', {})) === undefined) await track('Log out', noAnswer);
+  announceEnd();
 }
 
 async function switchOver(group, to) {

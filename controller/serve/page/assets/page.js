@@ -154,7 +154,7 @@ const secondsSince = (tick) => Math.round((performance.now() - tick) / 1000);
 function connect(query) {
   source?.close();
   [currentQuery, connectTick] = [query, performance.now()];
-  source = new EventSource(`/events?${new URLSearchParams(query)}`);
+  source = new EventSource(`events?${new URLSearchParams(query)}`);
   source.onmessage = ({ data }) => {
     [heardAt, heardTick] = [Date.now(), performance.now()];
     const state = JSON.parse(data);
@@ -202,4 +202,6 @@ function navigate() {
 
 setInterval(checkConnection, 1000);
 addEventListener('hashchange', navigate);
+// Do not wait for the next update: the old state would contradict the outcome.
+addEventListener('requestended', () => connect(currentQuery));
 navigate();

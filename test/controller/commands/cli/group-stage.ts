@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { pairOf, type RedisPair } from '../../../support/redis/redis-pair.ts';
 import { isReady, RedisStage, type RedisStageOptions } from '../../../support/redis/redis-stage.ts';
 
-export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit' | 'server'> {
+export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit' | 'server' | 'launch'> {
   /** Further lines of spec, two spaces deep. */
   readonly spec?: string;
   /** Whether a unit runs beside the primary. */
@@ -16,12 +16,13 @@ export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit' | 'ser
 /** A pair in sync, with a group file as a person writes it: commands must keep its comments and layout. */
 export class GroupStage extends RedisStage {
   static async start(options: StageOptions = {}): Promise<GroupStage> {
-    const { unit = false, program = '/bin/sleep 1000', redisUnit, server } = options;
+    const { unit = false, program = '/bin/sleep 1000', redisUnit, server, launch } = options;
     const stage = new GroupStage({
       hosts: unit,
       probeMs: 100,
       ...(redisUnit && { redisUnit }),
       ...(server && { server }),
+      ...(launch && { launch }),
     });
     await stage.startServers({ inSync: true });
     if (unit) stage.addUnit('bot.service', () => program);

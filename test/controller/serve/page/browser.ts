@@ -1,3 +1,4 @@
+import type { TestContext } from 'node:test';
 import axeCore from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
@@ -22,7 +23,11 @@ export async function openPage(
   url: string,
   { width, colorScheme }: Appearance,
 ): Promise<{ page: Page; faults: string[] }> {
-  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme });
+  const context = await browser.newContext({
+    viewport: { width, height: 900 },
+    colorScheme,
+    ignoreHTTPSErrors: true,
+  });
   const page = await context.newPage();
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
@@ -31,6 +36,13 @@ export async function openPage(
   });
   await page.goto(url);
   return { page, faults };
+}
+
+/** A page in a browser of its own, which ends with the test. */
+export async function phonePage(t: TestContext, url: string): Promise<Page> {
+  const browser = await startBrowser();
+  t.after(() => browser.close());
+  return (await openPage(browser, url, { width: 390, colorScheme: 'light' })).page;
 }
 
 /** What axe-core, the checker of the accessibility guidelines, finds wrong. */

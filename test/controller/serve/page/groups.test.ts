@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { type GroupRow, worstFirst } from '../../../../controller/serve/page/overview.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage } from '../../commands/cli/group-stage.ts';
@@ -75,5 +76,28 @@ test('a controller with several groups', async (t) => {
     assert.deepEqual(await barriers(page), []);
     await page.getByRole('link', { name: 'auth' }).click();
     await page.getByRole('button', { name: 'Resume' }).waitFor();
+  });
+
+  await t.test("among fifty groups, three that need attention are on a phone's first screen", async () => {
+    const isOverview = ({ searchParams }: URL): boolean => searchParams.has('overview');
+    await page.route(isOverview, async (route) => {
+      const [line = ''] = (await (await route.fetch()).text()).split('\n');
+      const { rows } = JSON.parse(line.slice('data: '.length)) as { rows: GroupRow[] };
+      const healthy = Array.from(
+        { length: 47 },
+        (_, at): GroupRow => ({ key: `a${at}`, level: 'good', verdict: 'Healthy' }),
+      );
+      const all = [...healthy, ...rows, { ...(rows[1] ?? assert.fail()), key: 'orders' }].sort(worstFirst);
+      await route.fulfill({
+        contentType: 'text/event-stream',
+        body: `data: ${JSON.stringify({ rows: all })}\n\n`,
+      });
+    });
+    await page.getByRole('link', { name: 'All groups' }).click();
+    await page.locator('#headline', { hasText: '3 of 50 groups need attention.' }).waitFor();
+    const { y, height } =
+      (await page.locator('#overview li:not(.good)').last().boundingBox()) ?? assert.fail();
+    assert.ok(y + height < 600, `the third group ends at ${y + height} px`);
+    await page.unrouteAll({ behavior: 'wait' });
   });
 });

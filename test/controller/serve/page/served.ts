@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage, type StageOptions } from '../../commands/cli/group-stage.ts';
+import { phonePage } from './browser.ts';
 
 export const token = 'a token that nobody guesses';
 
@@ -40,4 +41,21 @@ export async function logIn(page: Page, secret = token): Promise<void> {
   await page.getByLabel('Token').fill(secret);
   await page.keyboard.press('Enter');
   await page.getByRole('button', { name: 'Log out' }).waitFor();
+}
+
+export async function loggedIn(t: TestContext, url: string): Promise<Page> {
+  const page = await phonePage(t, url);
+  await logIn(page);
+  return page;
+}
+
+export async function confirm(page: Page, action: 'Pause' | 'Resume'): Promise<void> {
+  await page.getByRole('button', { name: `${action} …` }).click();
+  await page.getByRole('dialog').getByRole('button', { name: action }).click();
+}
+
+export async function switchOver(page: Page, to: string): Promise<void> {
+  await page.getByRole('button', { name: `Switch over to ${to} …` }).click();
+  await page.getByLabel('To confirm').fill(to);
+  await page.keyboard.press('Enter');
 }
