@@ -67,10 +67,12 @@ export function mapStrings<T>(value: T, change: (text: string, field: string) =>
   if (typeof value === 'string') return change(value, field) as T;
   if (typeof value !== 'object' || value === null) return value;
   const isList = Array.isArray(value);
-  let result: T = value;
+  let result = value;
   for (const key in value) {
     const item = mapStrings(value[key], change, isList ? field : key);
-    if (!Object.is(item, value[key])) result = Object.assign(isList ? [] : {}, result, { [key]: item }) as T;
+    if (Object.is(item, value[key])) continue;
+    if (result === value) result = Object.assign(isList ? [] : {}, value);
+    result[key] = item;
   }
   return result;
 }
