@@ -2,6 +2,7 @@ import { lagChart } from './chart.js';
 import { control } from './control.js';
 import { el, words } from './element.js';
 import { addressOf, overviewRow, summary } from './overview.js';
+import { dismissSuccesses } from './request.js';
 
 const at = (id) => document.getElementById(id);
 const shown = new Map();
@@ -192,10 +193,11 @@ function groupInAddress() {
   }
 }
 
-/** Nothing of the previous group stays, least of all its buttons and its dialog. */
+/** Only open or failed requests stay of the previous group, and never its buttons or its dialog. */
 function navigate() {
   const group = groupInAddress();
   at('ask').close();
+  dismissSuccesses();
   show({ group: group || undefined, absence: 'Connecting to the controller …' });
   connect(group === '' ? {} : { group });
 }

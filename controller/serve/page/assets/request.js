@@ -35,9 +35,13 @@ async function recheck({ id }) {
   return answer?.ok ? answer : undefined;
 }
 
+/** A success needs no further action, so it makes room when the operator moves on. */
+export function dismissSuccesses() {
+  for (const line of document.querySelectorAll('#outcomes .good')) line.remove();
+}
+
 /** Shows the progress of the request `title`, and then how it ended. It keeps its own line until that is dismissed. */
 export async function track(title, pending) {
-  const place = document.getElementById('outcomes');
   const text = el('p');
   const line = el('div', { class: 'waiting' }, text);
   const say = (message) => {
@@ -45,8 +49,8 @@ export async function track(title, pending) {
     if (text.textContent !== `${title}: ${message}`) text.textContent = `${title}: ${message}`;
   };
   say('waiting for the controller …');
-  for (const succeeded of place.querySelectorAll('.good')) succeeded.remove();
-  place.append(line);
+  dismissSuccesses();
+  document.getElementById('outcomes').append(line);
   let answer = await pending;
   while (answer?.level === 'waiting') {
     say(`${answer.message} …`);

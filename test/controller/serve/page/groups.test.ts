@@ -50,6 +50,7 @@ test('a controller with several groups', async (t) => {
     await users.pair.replica.kill();
     await page.getByRole('dialog', { name: 'Pause auth' }).getByRole('button', { name: 'Pause' }).click();
     await page.locator('.headline', { hasText: 'The group is paused' }).waitFor();
+    await page.getByText('Pause auth: The group is paused.').waitFor();
     assert.match(readFileSync(fileOf('auth'), 'utf8'), /paused: true/);
     assert.doesNotMatch(readFileSync(fileOf(longName), 'utf8'), /paused/);
   });

@@ -35,18 +35,21 @@ test('a failover is called a failover, with its loss, even if its dialog began a
   assert.match(text ?? '', /b has not received will be lost\.b lacks at least 2\d(\.\d)? kB/);
   await page.getByLabel('To confirm').fill('b');
   await page.keyboard.press('Enter');
-  await page.getByText('Fail stage over to b: b is primary now.').waitFor();
+  const outcome = page.locator('#outcomes .warn', { hasText: /b is primary now\..* writes lost/ });
+  await outcome.waitFor();
+  await page.goto(`${url}#another`);
+  await page.getByRole('link', { name: 'All groups' }).click();
+  await page.getByRole('heading', { name: 'stage' }).waitFor();
+  assert.ok(await outcome.isVisible(), 'the loss is still shown on another page');
 });
 
-test('a switchover is followed through the trial of its programs, also on another page', async (t) => {
+test('a switchover is followed through the trial of its programs', async (t) => {
   const { stage, url } = await served(t);
   stage.writeFile('group.yaml', readFileSync(stage.file, 'utf8').replace(/^.*trialSeconds.*\n/m, ''));
   await stage.untilStatus('the default trial', ({ observedGeneration }) => observedGeneration === 2);
   const page = await loggedIn(t, url);
   await switchOver(page, 'b');
   await page.locator('#outcomes .waiting', { hasText: 'checking that its programs keep running' }).waitFor();
-  await page.goto(`${url}#another`);
-  await page.getByRole('link', { name: 'All groups' }).click();
   await page.getByRole('button', { name: 'Dismiss' }).waitFor({ timeout: 90_000 });
   const outcome = await page.locator('#outcomes .good p').textContent();
   assert.match(outcome ?? '', /^Switch stage over to b: b is primary now\. [A-Z].*\. Nothing lost\.$/);
