@@ -20,20 +20,24 @@ export function rightsComparer(comparison: CommandComparison): RightsComparer {
         offered,
         () => isSame(wanted, offered) || missingRules(wanted, offered, missingCommands).next().done === true,
       );
-  const isLacking = (rights: Rights, at: number, offered: readonly Rights[]): boolean => {
-    // Selectors mostly come in the same order, and a user may have hundreds.
-    const counterpart = offered[at];
-    if (!rights.commands.some(isGrant) || (counterpart && grants(rights, counterpart))) return false;
-    return !offered.some((other) => grants(rights, other));
+  const texts = new Map<Rights, string>();
+  const textOf = (rights: Rights): string => texts.getOrInsertComputed(rights, () => JSON.stringify(rights));
+  const lacking = (wanted: readonly Rights[], offered: readonly Rights[]): IteratorObject<Rights> => {
+    let offeredTexts: ReadonlySet<string> | undefined;
+    return wanted.values().filter((rights, at) => {
+      // A user may have hundreds of selectors. Most are at the same place on both servers, or else have the same text.
+      const counterpart = offered[at];
+      if (!rights.commands.some(isGrant) || (counterpart && grants(rights, counterpart))) return false;
+      if (offered.length > 1) offeredTexts ??= new Set(offered.map(textOf));
+      return !offeredTexts?.has(textOf(rights)) && !offered.some((other) => grants(rights, other));
+    });
   };
   return {
-    grantsAll: (wanted, offered) => !wanted.some((rights, at) => isLacking(rights, at, offered)),
+    grantsAll: (wanted, offered) => lacking(wanted, offered).next().done === true,
     missing: (wanted, offered) =>
-      wanted
-        .filter((rights, at) => isLacking(rights, at, offered))
-        .flatMap((rights) =>
-          shortest(offered.map((other) => [...new Set(missingRules(rights, other, missingCommands))])),
-        ),
+      [...lacking(wanted, offered)].flatMap((rights) =>
+        shortest(offered.map((other) => [...new Set(missingRules(rights, other, missingCommands))])),
+      ),
   };
 }
 
