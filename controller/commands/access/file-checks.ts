@@ -18,9 +18,10 @@ export function problemsOfFiles(files: readonly ParsedFile[]): Problem[] {
   const earlier = new Set<FailoverGroup>();
   const conflict = (file: string, group: FailoverGroup): string | undefined => {
     const { name } = group.metadata;
-    const [first, rival] = [firstFileOf.getOrInsert(name, file), rivalOf(group)];
+    const [first, rival] = [firstFileOf.get(name), rivalOf(group)];
     earlier.add(group);
-    if (first !== file) return definedTwice(first, file, group);
+    if (first !== undefined) return definedTwice(first, file, group);
+    firstFileOf.set(name, file);
     return rival !== undefined && earlier.has(rival)
       ? `the groups ${rival.metadata.name} and ${name} have a Redis in common. Give each group its own servers.`
       : undefined;
