@@ -33,15 +33,29 @@ function integerFormat(node: Schema): Schema {
   };
 }
 
+/** A structural schema has no tagged union, so it gets one object with the fields of all variants. */
+function mergedVariants({ oneOf, ...node }: Schema): Schema {
+  if (oneOf === undefined) return node;
+  const variants = oneOf as readonly { properties: Record<string, Schema>; required: string[] }[];
+  const properties: Record<string, Schema> = Object.assign({}, ...variants.map((one) => one.properties));
+  const states = variants.flatMap((one) => one.properties.state?.enum);
+  return {
+    ...node,
+    type: 'object',
+    properties: { ...properties, state: { ...properties.state, enum: states } },
+    required: Object.keys(properties).filter((name) => variants.every((one) => one.required.includes(name))),
+  };
+}
+
 /** Converts JSON Schema to a Kubernetes structural schema: translates the allowed keywords, and drops the others. */
 function toStructural(node: Schema, path: readonly string[]): Schema {
-  const { additionalProperties, propertyNames: _names, example: _example, ...kept } = node;
+  const { additionalProperties, propertyNames: _names, example: _example, ...kept } = mergedVariants(node);
   if (openEnums.includes(path.join('.'))) delete kept.enum;
   if (kept['x-kubernetes-int-or-string'] === true) {
     const { maxLength, pattern } = kept;
     return { 'x-kubernetes-int-or-string': true, maxLength, pattern };
   }
-  for (const keyword of ['anyOf', 'oneOf', 'allOf', '$ref', 'const']) {
+  for (const keyword of ['anyOf', 'allOf', '$ref', 'const']) {
     if (keyword in kept) throw new Error(`${path.join('.')}: ${keyword} is not structural`);
   }
   const result = kept.type === 'integer' ? integerFormat(kept) : kept;

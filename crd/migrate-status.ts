@@ -4,6 +4,8 @@
  */
 import { z } from 'zod';
 import { mapStrings, redacted } from './mask.ts';
+import { type Outage, outageSchema } from './status/outage-status.ts';
+import type { Interruption, Program, Resume, Sightings, Stop } from './status/sightings-status.ts';
 
 type Stored = Record<string, unknown>;
 
@@ -40,7 +42,7 @@ export const formerFields = {
 /** Returns a copy. What it does not understand stays as it is, for the schema to judge. */
 export function migrateStatus(stored: unknown): unknown {
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return stored;
-  const steps = [withCurrentNames, withTemporarySettings, withoutCheckOutput];
+  const steps = [withCurrentNames, withTemporarySettings, withoutCheckOutput, withSightings];
   return steps.reduce((status, step) => step(status), stored as Stored);
 }
 
@@ -101,3 +103,75 @@ const withoutCheckOutput = (status: Stored): Stored =>
   mapStrings(status, (text) =>
     text.replace(/(Its last words: )(.*(?= To run it again, run: )|.*)/g, `$1${redacted}`),
   );
+
+const named = z.array(z.object({ name: z.string() })).default([]);
+
+const withOutage = z.object({
+  outage: outageSchema.strip(),
+  nodes: z.array(z.object({ units: named })).default([]),
+  heldUnits: named,
+  internal: z.looseObject({ sightings: z.unknown().optional() }).default({}),
+});
+
+/**
+ * Up to 0.8.0, `outage` was the only record. In a rolling upgrade, that release also leaves the sightings behind as it
+ * found them. So they count only while they describe the same outage in the same state. One that is over needs none.
+ */
+function withSightings(status: Stored): Stored {
+  const parsed = status.outage === undefined ? undefined : withOutage.safeParse(status).data;
+  if (parsed === undefined) return status;
+  const {
+    outage,
+    nodes,
+    heldUnits,
+    internal: { sightings, ...internal },
+  } = parsed;
+  const units = nodes.flatMap((node) => node.units.map(({ name }) => name));
+  const rebuilt = sightingsOf(outage, new Set(units).difference(new Set(heldUnits.map(({ name }) => name))));
+  const stored = sightings as Partial<Sightings> | undefined;
+  const isCurrent =
+    stored?.detectionTime === rebuilt.detectionTime &&
+    stored.group?.state === rebuilt.group.state &&
+    stored.writes?.state === rebuilt.writes?.state;
+  if (isCurrent) return status;
+  if (outage.endTime === undefined) return { ...status, internal: { ...internal, sightings: rebuilt } };
+  return sightings === undefined ? status : { ...status, internal };
+}
+
+/** Those releases did not tell the programs apart, and knew only the inner times of a lower bound. */
+function sightingsOf(outage: Outage, units: ReadonlySet<string>): Sightings {
+  const { cause, node, startTime, detectionTime = startTime, earlierStopSeconds, relapsed, atLeast } = outage;
+  const { writesStopTime, writesResumeTime, unitsStartTime, endTime } = outage;
+  const stopAt = (time: string): Stop => ({
+    ...(!atLeast && { lastWorkingTime: time }),
+    firstDownTime: time,
+  });
+  const resumeAt = (time: string): Resume => ({
+    lastDownTime: time,
+    ...(!atLeast && { workingAgainTime: time }),
+  });
+  const between = (from: string, to: string | undefined): Interruption =>
+    to === undefined
+      ? { state: 'Down', stop: stopAt(from) }
+      : { state: 'Back', stop: stopAt(from), resume: resumeAt(to) };
+  const programOf = (name: string): Program =>
+    unitsStartTime === undefined
+      ? { name, state: 'Down', stop: stopAt(startTime) }
+      : {
+          name,
+          state: 'Started',
+          stop: stopAt(startTime),
+          start: resumeAt(unitsStartTime),
+          isRestarted: true,
+        };
+  return {
+    cause,
+    ...(node && { node }),
+    detectionTime,
+    group: between(startTime, endTime),
+    ...(writesStopTime && { writes: between(writesStopTime, writesResumeTime) }),
+    ...(earlierStopSeconds && { earlierStopSeconds }),
+    programs: [...units].map(programOf),
+    ...(relapsed && { relapsed }),
+  };
+}

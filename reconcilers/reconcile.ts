@@ -89,7 +89,8 @@ export function reconcile(situation: Situation): Decision {
   const withFences = withMemory(group, fencesAfter(group, plan.actions, situation.status));
   const counted = withMemory(withFences, repetitionsAfter(withFences, plan, epochOf(outcome)));
   const planned = { group: counted, verdict, plan, outcome };
-  return buildDecision(situation, planned, report(situation, planned));
+  const { status, memory } = report(situation, planned);
+  return buildDecision(situation, { ...planned, group: { ...counted, memory } }, status);
 }
 
 /** What a controller decides: it first takes over a change that another has begun, and then reconciles. */
@@ -121,17 +122,18 @@ function gatherFacts(situation: Situation): GroupFacts {
 const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
   recordedWork.reduce((group, step) => withStatus(group, step(group)), facts);
 
-function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
+function report(
+  situation: Situation,
+  { group, verdict, plan, outcome }: Planned,
+): Pick<Decision, 'status' | 'memory'> {
   const changed = withStatus(group, outcome);
   const after = withStatus(changed, withLeftFaults(changed));
   const reported = reportStatus(after, { verdict, plan, asked: situation.overrides });
   const { status: before } = situation;
   const settling = withSettling({ group: { ...after, status: reported }, verdict, before });
   const status = withSource(situation, withAbsentPods(after, before, settling));
-  return withNotices(
-    situation,
-    withOutage({ ...after, status, before, previous: situation.memory, verdict }),
-  );
+  const accounted = withOutage({ ...after, status, before, previous: situation.memory, verdict });
+  return { ...accounted, status: withNotices(situation, accounted.status) };
 }
 
 /** Updates `status.source`, the state of the Git repository that the spec comes from. */

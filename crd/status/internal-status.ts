@@ -3,6 +3,7 @@ import { flag, listOf, recordOf, utcTime } from '../field-formats.ts';
 import { restoreBookkeeping } from '../requests/restore-request.ts';
 import { failoverBookkeeping } from './failover-status.ts';
 import { gateBookkeeping } from './gate-status.ts';
+import { sightingsSchema } from './sightings-status.ts';
 
 export const faultReasons = [
   'CandidateTooSmall',
@@ -170,6 +171,7 @@ export const internalSchema = z
       })
       .optional()
       .describe('The primary as its host last reported it. A difference shows an outage that no probe saw'),
+    sightings: sightingsSchema.optional(),
     incident: z
       .strictObject({
         atLeast: flag('The controller did not see all of it'),

@@ -451,6 +451,8 @@ export interface Memory {
   readonly isChangeInDoubt?: true;
   /** The last pass refused a switchover because `sameFiles` differ. */
   readonly refusesOverFiles?: true | undefined;
+  /** When (ms) writes were last known to be down. Storing it would cost a write of status in every pass. */
+  readonly writesDownAt?: number;
   /** The lineage of replication IDs. It goes into status with the next write. */
   readonly ledger?: Ledger;
   /** By unit. */

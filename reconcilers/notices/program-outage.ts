@@ -3,7 +3,7 @@
 import type { Status } from '../../crd/status.ts';
 import { openOutage } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
-import { lacksWrites } from '../report/downtime/faults.ts';
+import { lacksWrites } from '../report/downtime/figures.ts';
 import { programOutage } from '../report/programs-down.ts';
 import type { Context } from './alert-record.ts';
 

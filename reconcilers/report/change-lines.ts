@@ -7,17 +7,16 @@ import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Severity } from '../../crd/status/finding-status.ts';
 import type { LossWindow } from '../../crd/status/loss-window-status.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
-import type { Outage, Sightings } from '../../crd/status/outage-status.ts';
+import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
-import { mayLackWrites } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
-import { phaseOf } from './downtime/phase.ts';
+import { secondsBetween } from './downtime/figures.ts';
 import { formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 
 type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
@@ -81,7 +80,7 @@ export function describeChange(record: TransitionRecord, status?: Status): Chang
     summary: isOwnRestart(record) ? title : summaryOf(record),
     title,
     severity: severityOf(record),
-    downtime: downtimeTexts(record, writeGap(record), status),
+    downtime: downtimeTexts(record, writeGap(record), status, !resumesWrites(record)),
     losses: [...lossTexts(record), ...lockedOutTexts(record)],
     timeline: timelineOf(record),
   };
@@ -115,9 +114,6 @@ function severityOf(record: TransitionRecord): Severity {
   return isIntended && lostBytes === 0 && record.userDifferences === undefined ? 'info' : 'warning';
 }
 
-const secondsBetween = (from: string, to: string): number =>
-  Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
-
 const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
   outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
 
@@ -136,23 +132,22 @@ const cutOffCauses: readonly (string | undefined)[] = [
 /** An upper bound that exceeds the lower one by this much (s) adds nothing to it. */
 const looseBoundSeconds = 3_600;
 
-/** Gives `seconds` as the downtime or, if the controller did not see all of it, as one of its two bounds. */
+/** Gives `seconds` as the downtime or, if the controller did not see all of it, as its lower bound. */
 export function downtimeFigure(
   outage: Partial<Outage> | undefined,
   seconds: number,
-  seen?: Sightings,
+  maxSeconds?: number,
 ): string {
   const least = formatSeconds(seconds);
   if (!outage?.atLeast) return `${cutOffCauses.includes(outage?.cause) ? 'up to ' : ''}${least}`;
-  // A lower bound that is too short to be reported says nothing, and would be taken for the length.
-  const isShort = seconds < minReportedSeconds;
-  if (seen?.workingAgainTime === undefined) return isShort ? 'an unknown time' : `at least ${least}`;
-  const mostSeconds = Math.max(seconds, secondsBetween(seen.lastWorkingTime, seen.workingAgainTime));
-  const most = formatSeconds(mostSeconds);
-  if (isShort) return `at most ${most}`;
-  return most === least || mostSeconds > seconds + looseBoundSeconds
-    ? `at least ${least}`
-    : `between ${least} and ${most}`;
+  const most = formatSeconds(Math.max(seconds, maxSeconds ?? 0));
+  // A short lower bound alone would be taken for the length.
+  if (seconds < minReportedSeconds) {
+    if (maxSeconds !== undefined) return `at most ${most}`;
+    return seconds === 0 ? 'an unknown time' : `at least ${least}, and perhaps much longer`;
+  }
+  const isLoose = maxSeconds === undefined || maxSeconds > seconds + looseBoundSeconds;
+  return isLoose || most === least ? `at least ${least}` : `between ${least} and ${most}`;
 }
 
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
@@ -179,7 +174,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
   const began = `it began ${outage.atLeast ? 'no later than' : 'at'} ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {
-    title: `The outage is over after ${downtimeFigure(outage, seconds, outage.groupSeen)}`,
+    title: `The outage is over after ${downtimeFigure(outage, seconds, outage.maxSeconds)}`,
     text: sentences([began, ...downtime]),
   };
 }
@@ -187,7 +182,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
 /**
  * Returns the total write downtime (s) of an outage, without switchover pauses. undefined until writes have resumed.
  */
-export function stoppedSeconds(outage: Outage | undefined): number | undefined {
+function stoppedSeconds(outage: Outage | undefined): number | undefined {
   const { writesStopTime: stop, writesResumeTime: resume, earlierStopSeconds = 0 } = outage ?? {};
   return stop === undefined || resume === undefined
     ? undefined
@@ -238,7 +233,7 @@ function measuredPrograms({ nodes = [], heartbeats = [], heldUnits = [] }: Parti
 }
 
 const downUntilHeartbeat = (gaps: readonly number[], status?: Status, outage?: Outage): string =>
-  `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap, outage?.groupSeen)).join(' and ')}, until their first heartbeat was seen`;
+  `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap, outage?.maxSeconds)).join(' and ')}, until their first heartbeat was seen`;
 
 export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status: Status): string[] => [
   ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds, status)])]),
@@ -250,13 +245,18 @@ type Downtime = Pick<TransitionRecord, 'outage' | 'unitsSeconds'>;
 /**
  * Describes how long programs and writes were down. A record without an outage may have `unitsSeconds`.
  */
-function downtimeTexts(record: Downtime, writes: number | undefined, status: Status | undefined): string[] {
+function downtimeTexts(
+  record: Downtime,
+  writes: number | undefined,
+  status: Status | undefined,
+  isPause = false,
+): string[] {
   const { outage } = record;
-  // The pause of a switchover is measured, whatever is unknown about the programs.
-  const stop = outage?.writesStopTime === undefined ? undefined : outage;
+  // The pause of a switchover is measured, whatever is unknown about the rest of the outage.
+  const stop = isPause || outage?.writesStopTime === undefined ? undefined : outage;
   return [
     ...programDowntime(record, writes ?? 0, status),
-    ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(stop, writes, stop?.writesSeen)}`]),
+    ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(stop, writes, stop?.maxStopSeconds)}`]),
   ];
 }
 
@@ -268,9 +268,9 @@ function programDowntime(
   const heartbeatSeconds = secondsInto(outage, outage?.heartbeatTime);
   if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], status, outage)];
   const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
-  const hasEnded = outage === undefined || phaseOf(outage) === 'ended';
+  const hasEnded = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
-  const figure = downtimeFigure(outage, started, outage?.groupSeen);
+  const figure = downtimeFigure(outage, started, outage?.maxSeconds);
   // The upper bound is known only at the end.
   const when = outage?.atLeast ? '' : ` after ${figure}`;
   if (!hasEnded) return [`the last program was started${when}, but no heartbeat has been seen yet`];
@@ -278,7 +278,7 @@ function programDowntime(
   if (started < writeSeconds) return [];
   if (!outage?.atLeast)
     return [`the last program was started${when} (unit start, not counting its load time)`];
-  return [`the programs were down for ${figure}${outage.groupSeen ? ', not counting their load time' : ''}`];
+  return [`the programs were down for ${figure}${outage.maxSeconds ? ', not counting their load time' : ''}`];
 }
 
 function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
@@ -352,9 +352,9 @@ const wideWindowSeconds = 60;
 
 /** Says which writes of a failover may be missing. undefined: none can be, or the record does not tell. */
 function missingText(record: TransitionRecord): string | undefined {
-  if (!mayLackWrites(record)) return undefined;
-  const { lostBytes, lostBytesExact, lostBytesKnown, unreplicatedSeconds, lossWindow } = record;
+  const { kind, lostBytes, lostBytesExact, lostBytesKnown, unreplicatedSeconds, lossWindow } = record;
   const hasUncounted = lostBytesExact !== true && unreplicatedSeconds !== 0;
+  if (kind !== 'Failover' || (lostBytes === 0 && !hasUncounted)) return undefined;
   const last = unreplicatedSeconds === undefined ? 'last writes' : `last ${unreplicatedSeconds} s of writes`;
   if (lossWindow === undefined)
     return hasUncounted && lostBytesKnown && lostBytes !== undefined

@@ -14,7 +14,7 @@ import { worded } from '../facts/wording.ts';
 import { criticalGraceMs, type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { startedUpProcess } from '../primary/hung-programs.ts';
 import { Reason } from '../reasons.ts';
-import { lacksWrites } from './downtime/faults.ts';
+import { lacksWrites } from './downtime/figures.ts';
 import { formatTime } from './quantities.ts';
 
 /** Outages with these causes have findings and notifications of their own. */

@@ -5,7 +5,7 @@ import { isSame } from '../facts/is-same.ts';
 import type { WriteBlock } from '../facts/observation.ts';
 import { isOriginal } from '../facts/replication/restoring.ts';
 import { epochOf } from '../facts/situation.ts';
-import { lacksWrites } from '../report/downtime/faults.ts';
+import { lacksWrites } from '../report/downtime/figures.ts';
 import { recordedRival } from '../report/unconnected.ts';
 import { isPlanned } from '../transition/change.ts';
 import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';

@@ -5,7 +5,6 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { epochOf } from '../facts/situation.ts';
 import { type Clocks, instantOf, isInFuture, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { withFields } from '../fields.ts';
 import { Reason } from '../reasons.ts';
 
 export const historyLength = 20;
@@ -14,21 +13,8 @@ export function withRecord(
   status: Status,
   record: TransitionRecord,
 ): Pick<Status, 'lastTransition' | 'history'> {
-  // Only the latest record is still corrected, so an earlier one that lacks no write needs no span for that.
-  const earlier = (status.history ?? []).map((one) =>
-    mayLackWrites(one) ? one : withFields(one, { lossWindow: undefined }),
-  );
-  return { lastTransition: record, history: [record, ...earlier].slice(0, historyLength) };
+  return { lastTransition: record, history: [record, ...(status.history ?? [])].slice(0, historyLength) };
 }
-
-/** Whether a failover has lost writes, or may have. */
-export const mayLackWrites = ({
-  kind,
-  lostBytes,
-  lostBytesExact,
-  unreplicatedSeconds,
-}: TransitionRecord): boolean =>
-  kind === 'Failover' && (lostBytes !== 0 || (lostBytesExact !== true && unreplicatedSeconds !== 0));
 
 export function secondsSinceReplaced({ history }: Status, node: string, clocks: Clocks): number | undefined {
   const time = history?.find(({ from }) => from === node)?.completionTime;

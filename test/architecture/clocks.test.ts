@@ -13,6 +13,7 @@ const onCalendar = [
   'findings/certificate.ts',
   'lineage/estimate.ts',
   'report/change-lines.ts',
+  'report/downtime/figures.ts',
   'report/occurrences.ts',
   'report/quantities.ts',
   'report/timeline/routine.ts',

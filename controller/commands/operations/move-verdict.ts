@@ -6,7 +6,7 @@ import { windowOpensAt } from '../../../reconcilers/facts/time/window-opening.ts
 import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
 import { hasMoved, Reason } from '../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
-import { lacksWrites } from '../../../reconcilers/report/downtime/faults.ts';
+import { lacksWrites } from '../../../reconcilers/report/downtime/figures.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 
 export type MoveVerdict =

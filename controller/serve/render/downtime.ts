@@ -1,4 +1,5 @@
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { unitsToRun } from '../../../reconcilers/facts/programs/held-units.ts';
 import { type WorstDowntime, worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { healthOf } from './conditions.ts';
 import type { GroupView } from './group-view.ts';
@@ -13,10 +14,8 @@ export function downtimeOf(view: GroupView): WorstDowntime | undefined {
 /** The worst-case downtime as one sentence; empty if there is no bound. */
 export function downtimeText(view: GroupView): string[] {
   const worst = downtimeOf(view);
-  const { spec } = view.document.group;
-  const isHeld = (unit: { readonly name: string }): boolean =>
-    view.recorded.heldUnits?.some(({ name }) => name === unit.name) === true;
-  if (worst === undefined || spec.units.every(isHeld)) return [];
+  const { heldUnits: held = [] } = view.recorded;
+  if (worst === undefined || unitsToRun({ spec: view.document.group.spec, held }).length === 0) return [];
   const election = view.leader === undefined ? '' : ' An election comes on top if the leader runs there.';
   return [`If ${worst.node} loses power, the programs start elsewhere within ${timeText(worst)}.${election}`];
 }

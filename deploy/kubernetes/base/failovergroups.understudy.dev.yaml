@@ -4649,30 +4649,14 @@ spec:
                     atLeast:
                       description: The controller did not see its start or its end, so it may have lasted longer
                       type: boolean
-                    writesSeen:
-                      description: Its stops of writes, if it had any, lie between these times
-                      type: object
-                      required:
-                        - lastWorkingTime
-                      properties:
-                        lastWorkingTime:
-                          description: When it was last seen working
-                          type: string
-                        workingAgainTime:
-                          description: When it was first seen working again
-                          type: string
-                    groupSeen:
-                      description: The whole outage lies between these times
-                      type: object
-                      required:
-                        - lastWorkingTime
-                      properties:
-                        lastWorkingTime:
-                          description: When it was last seen working
-                          type: string
-                        workingAgainTime:
-                          description: When it was first seen working again
-                          type: string
+                    maxSeconds:
+                      description: "With atLeast: the longest that it can have lasted, if that is known"
+                      type: number
+                      minimum: 0
+                    maxStopSeconds:
+                      description: The same for its stops of writes
+                      type: number
+                      minimum: 0
                     endTime:
                       description: Absent while the outage lasts
                       type: string
@@ -4776,30 +4760,14 @@ spec:
                         atLeast:
                           description: The controller did not see its start or its end, so it may have lasted longer
                           type: boolean
-                        writesSeen:
-                          description: Its stops of writes, if it had any, lie between these times
-                          type: object
-                          required:
-                            - lastWorkingTime
-                          properties:
-                            lastWorkingTime:
-                              description: When it was last seen working
-                              type: string
-                            workingAgainTime:
-                              description: When it was first seen working again
-                              type: string
-                        groupSeen:
-                          description: The whole outage lies between these times
-                          type: object
-                          required:
-                            - lastWorkingTime
-                          properties:
-                            lastWorkingTime:
-                              description: When it was last seen working
-                              type: string
-                            workingAgainTime:
-                              description: When it was first seen working again
-                              type: string
+                        maxSeconds:
+                          description: "With atLeast: the longest that it can have lasted, if that is known"
+                          type: number
+                          minimum: 0
+                        maxStopSeconds:
+                          description: The same for its stops of writes
+                          type: number
+                          minimum: 0
                         endTime:
                           description: Absent while the outage lasts
                           type: string
@@ -5056,30 +5024,14 @@ spec:
                           atLeast:
                             description: The controller did not see its start or its end, so it may have lasted longer
                             type: boolean
-                          writesSeen:
-                            description: Its stops of writes, if it had any, lie between these times
-                            type: object
-                            required:
-                              - lastWorkingTime
-                            properties:
-                              lastWorkingTime:
-                                description: When it was last seen working
-                                type: string
-                              workingAgainTime:
-                                description: When it was first seen working again
-                                type: string
-                          groupSeen:
-                            description: The whole outage lies between these times
-                            type: object
-                            required:
-                              - lastWorkingTime
-                            properties:
-                              lastWorkingTime:
-                                description: When it was last seen working
-                                type: string
-                              workingAgainTime:
-                                description: When it was first seen working again
-                                type: string
+                          maxSeconds:
+                            description: "With atLeast: the longest that it can have lasted, if that is known"
+                            type: number
+                            minimum: 0
+                          maxStopSeconds:
+                            description: The same for its stops of writes
+                            type: number
+                            minimum: 0
                           endTime:
                             description: Absent while the outage lasts
                             type: string
@@ -5653,6 +5605,170 @@ spec:
                         refusedFrom:
                           description: The uptime at which its watchdog last closed Redis, or 0
                           type: number
+                    sightings:
+                      description: What was seen of status.outage
+                      type: object
+                      required:
+                        - cause
+                        - detectionTime
+                        - group
+                      properties:
+                        cause:
+                          description: The reason with which the outage began
+                          type: string
+                        node:
+                          description: Node that was primary then
+                          type: string
+                        detectionTime:
+                          description: When the controller noticed it
+                          type: string
+                        group:
+                          description: The whole outage. It begins with the first stop, and is over only if all else is back
+                          type: object
+                          required:
+                            - state
+                            - stop
+                          properties:
+                            state:
+                              description: What is known of it
+                              type: string
+                              enum:
+                                - Down
+                                - Back
+                            stop:
+                              description: It stopped between these times
+                              type: object
+                              required:
+                                - firstDownTime
+                              properties:
+                                lastWorkingTime:
+                                  description: When it was last seen working, if ever
+                                  type: string
+                                firstDownTime:
+                                  description: The earliest time at which it is known to have been down
+                                  type: string
+                            resume:
+                              description: It resumed between these times
+                              type: object
+                              required:
+                                - lastDownTime
+                              properties:
+                                lastDownTime:
+                                  description: The latest time at which it is known to have been down
+                                  type: string
+                                workingAgainTime:
+                                  description: When it was first seen working again, if anything shows that
+                                  type: string
+                        writes:
+                          description: Its latest stop of writes, other than for a handover
+                          type: object
+                          required:
+                            - state
+                            - stop
+                          properties:
+                            state:
+                              description: What is known of it
+                              type: string
+                              enum:
+                                - Down
+                                - Back
+                            stop:
+                              description: It stopped between these times
+                              type: object
+                              required:
+                                - firstDownTime
+                              properties:
+                                lastWorkingTime:
+                                  description: When it was last seen working, if ever
+                                  type: string
+                                firstDownTime:
+                                  description: The earliest time at which it is known to have been down
+                                  type: string
+                            resume:
+                              description: It resumed between these times
+                              type: object
+                              required:
+                                - lastDownTime
+                              properties:
+                                lastDownTime:
+                                  description: The latest time at which it is known to have been down
+                                  type: string
+                                workingAgainTime:
+                                  description: When it was first seen working again, if anything shows that
+                                  type: string
+                        earlierStopSeconds:
+                          description: Total length of its earlier stops of writes
+                          type: number
+                          minimum: 0
+                        programs:
+                          description: The programs that it affects
+                          type: array
+                          items:
+                            description: One program
+                            type: object
+                            required:
+                              - state
+                              - stop
+                              - name
+                            properties:
+                              state:
+                                description: What is known of it
+                                type: string
+                                enum:
+                                  - Down
+                                  - Started
+                                  - Back
+                              stop:
+                                description: It stopped between these times
+                                type: object
+                                required:
+                                  - firstDownTime
+                                properties:
+                                  lastWorkingTime:
+                                    description: When it was last seen working, if ever
+                                    type: string
+                                  firstDownTime:
+                                    description: The earliest time at which it is known to have been down
+                                    type: string
+                              name:
+                                description: Name of its unit
+                                type: string
+                              start:
+                                description: Its unit has run since a moment between these times
+                                type: object
+                                required:
+                                  - lastDownTime
+                                properties:
+                                  lastDownTime:
+                                    description: The latest time at which it is known to have been down
+                                    type: string
+                                  workingAgainTime:
+                                    description: When it was first seen working again, if anything shows that
+                                    type: string
+                              isRestarted:
+                                description: The unit has started or passed its gate since the stop, and has not run throughout
+                                type: boolean
+                              resume:
+                                description: It resumed between these times
+                                type: object
+                                required:
+                                  - lastDownTime
+                                properties:
+                                  lastDownTime:
+                                    description: The latest time at which it is known to have been down
+                                    type: string
+                                  workingAgainTime:
+                                    description: When it was first seen working again, if anything shows that
+                                    type: string
+                              isConfirmed:
+                                description: A heartbeat has dated its return
+                                type: boolean
+                        relapsed:
+                          description: A program exited again soon after its start, and is not proven to work
+                          type: boolean
+                        isEndHidden:
+                          description: A program is still loading, and has no heartbeat to show when it has finished
+                          type: boolean
                     incident:
                       description: Further fields of the incident in notices.incident
                       type: object

@@ -16,7 +16,7 @@ export const heldUnits = (situation: Requests): InForce[] => {
 };
 
 interface Held {
-  readonly held: readonly InForce[];
+  readonly held: readonly Pick<InForce, 'name'>[];
 }
 
 export const isHeld = ({ held }: Held, unit: string): boolean => held.some(({ name }) => name === unit);

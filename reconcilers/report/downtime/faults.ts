@@ -1,12 +1,13 @@
-/** Detects downtime in one pass: why writes (`writeFault`) or programs (`programFault`) are stopped, and since when. */
+/** Reads from one pass why writes (`writeFault`) or programs (`programFaults`) are down, and when they stopped. */
 
-import type { Outage } from '../../../crd/status/outage-status.ts';
+import { leaseSecondsOf } from '../../../crd/spec/policy-spec.ts';
+import type { Stop } from '../../../crd/status/sightings-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isFenced } from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import type { Memory } from '../../facts/memory.ts';
+import { type Memory, nodeMemory } from '../../facts/memory.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { processEvidence } from '../../facts/process-evidence.ts';
 import { failedLoads } from '../../facts/programs/gate-proofs.ts';
@@ -25,7 +26,7 @@ import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
-import { phaseOf } from './phase.ts';
+import { slackMs } from './figures.ts';
 
 /** The input of the downtime rules. `before` is the stored status, and `status` is the one computed in this pass. */
 export interface Pass extends GroupFacts {
@@ -35,36 +36,76 @@ export interface Pass extends GroupFacts {
   readonly verdict: PrimaryVerdict;
 }
 
-/** What stopped writes or programs, and when (ms). */
 export interface Fault {
   readonly cause: string;
-  readonly since: number;
-  /** True if the fault may have begun before `since`, so that the downtime is a lower bound. */
-  readonly atLeast?: boolean;
-  /** True if nothing will show when the programs work again. */
+  readonly programs: readonly string[];
+  /** The stop of the programs, and of the group. `writes` is set if those have stopped too. */
+  readonly stop: Stop;
+  readonly writes?: Stop;
   readonly isEndHidden?: boolean;
 }
 
-export const lacksWrites = (outage: Outage | undefined): boolean =>
-  outage !== undefined && phaseOf(outage) === 'writesStopped';
+/** Something was down by `downAt` (ms). `workingAt` is when this controller last saw it working, if ever. */
+interface Evidence {
+  readonly downAt: number;
+  readonly workingAt: number | undefined;
+}
 
-/**
- * Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a second apart.
- */
-export const slackMs = 2_000;
+/** A stop that happened under the controller's eyes. */
+const watchedAt = (at: number): Evidence => ({ downAt: at, workingAt: at });
 
 /** Whether the controller has just started, or was frozen until this probe. */
 export const justResumed = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
-/** True if probes may have missed an event: the controller just resumed, or `probedAt` is well after the last reply. */
-const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
-  justResumed(pass) || probedAt - heardAt > slackMs;
-
 /** True if the host was unobserved until this probe, so that what it reports now may have happened long ago. */
 export const isHostBack = (pass: Pass, node: string): boolean =>
   justResumed(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
+
+export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
+  status.heartbeats?.some(({ name }) => name === unit) === true;
+
+const storedSeenAt = (pass: Pass): number =>
+  pastInstantOf(pass, pass.before.primaryLastSeen?.time ?? stamp(pass.wall, 0));
+
+export const programNames = (pass: Pass): string[] => wantedPrograms(pass).map(({ name }) => name);
+
+/** Without a probe from before the fault, only the last write of status tells, unless that was made during the fault. */
+function stopOf(pass: Pass, { downAt, workingAt = Number.POSITIVE_INFINITY }: Evidence): Stop {
+  const storedAt = storedSeenAt(pass) < downAt - slackMs ? storedSeenAt(pass) : 0;
+  const seenAt = workingAt <= downAt ? workingAt : storedAt;
+  const firstDownTime = stamp(pass.wall, Math.min(downAt, pass.now));
+  return seenAt > 0 ? { lastWorkingTime: stamp(pass.wall, seenAt), firstDownTime } : { firstDownTime };
+}
+
+/** A program that had missed its usual heartbeats before the fault, as in a hang, has worked only until its last one. */
+export function faultOf(
+  pass: Pass,
+  cause: string,
+  programs: readonly string[],
+  { downAt, workingAt }: Evidence,
+): Fault {
+  const lastBeats = programs.flatMap((name) => {
+    const known = hasHeartbeat(pass, name) ? pass.memory.heartbeats?.[name] : undefined;
+    const wasSilent =
+      known?.paceMs && Math.min(known.goodAt, downAt) - known.movedAt > known.paceMs + slackMs;
+    return wasSilent ? (lastBeatAt(known, undefined) ?? []) : [];
+  });
+  return {
+    cause,
+    programs,
+    stop: stopOf(pass, { downAt, workingAt: workingAt && Math.min(workingAt, ...lastBeats) }),
+  };
+}
+
+/** A stop of writes, and so of every program. Only their host shows that the programs had worked until then. */
+export function faultOfWrites(pass: Pass, { name }: NodeFacts, cause: string, evidence: Evidence): Fault {
+  const programs = programNames(pass);
+  const hostAt = programs.length === 0 ? evidence.workingAt : pass.previous.nodes[name]?.hostHeardAt;
+  const workingAt = hostAt && evidence.workingAt && Math.min(hostAt, evidence.workingAt);
+  return { ...faultOf(pass, cause, programs, { ...evidence, workingAt }), writes: stopOf(pass, evidence) };
+}
 
 /**
  * These reasons count as no downtime: the primary may be serving its clients, although the controller cannot use it.
@@ -77,42 +118,45 @@ const maybeServing: readonly string[] = [
   Reason.PrimaryUnverified,
 ];
 
-/** True if the primary's disk fails, and it is too early to tell whether Redis refuses writes for that. */
-export const mayRefuseForDisk = ({ now }: Pass, { memory: { diskFailingSince } }: NodeFacts): boolean =>
-  diskFailingSince !== undefined && now - diskFailingSince < diskTrialMs;
-
-/** Returns why the primary accepts no writes, or undefined if it does or may. */
-export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
+/** Returns why the primary accepts no writes, or undefined if it does or may. `wasDown`: they are known to be down. */
+export function writeFault(pass: Pass, primary: NodeFacts, wasDown: boolean): Fault | undefined {
+  const { now, wall } = pass;
   const { analysis } = pass.verdict;
+  const stopped = (cause: string, evidence: Evidence): Fault => faultOfWrites(pass, primary, cause, evidence);
   const restore = activeRestore(pass.status);
   if (restore !== undefined)
-    return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
-  const { hostHeardAt, redisHeardAt, redisDownSince } = primary.memory;
-  const replyTimes = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
-  // No replica can confirm that it stopped. `withoutLastLease` makes a lower bound of its downtime.
-  const hasVanished =
-    analysis?.reason === Reason.PrimaryUnreachable &&
-    primary.redis.state === 'silent' &&
-    hasWatchdog(primary);
-  const atLeast = hasVanished || replyTimes.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
-  const lossFault = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
-  if (lostCopy(pass) !== undefined) return lossFault(causeOfLoss(primary));
-  if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
-    return lossFault(analysis.reason);
-  if (primary.data?.isShuttingDown) return { cause: Reason.PrimaryStopped, since: pass.now, atLeast };
+    return stopped(Reason.RestoreInProgress, watchedAt(instantOf(wall, restore.stepTime)));
+  if (lostCopy(pass) !== undefined) return stopped(causeOfLoss(primary), lastSignsOfLife(pass, primary));
+  if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason)) {
+    const { downAt, workingAt } = lastSignsOfLife(pass, primary);
+    // A primary that has vanished with its replicas may only be cut off. Then it serves until its lease expires.
+    const hasLease =
+      analysis.reason === Reason.PrimaryUnreachable &&
+      primary.redis.state === 'silent' &&
+      hasWatchdog(primary);
+    const expiresAt = downAt + (hasLease ? leaseSecondsOf(pass.spec) * 1000 : 0);
+    const mayServe = expiresAt > now && !wasDown && pass.status.transition === undefined;
+    return mayServe ? undefined : stopped(analysis.reason, { downAt: expiresAt, workingAt });
+  }
+  const { redisHeardAt, redisDownSince = now } = nodeMemory(pass.previous, primary.name);
+  const sinceLastProbe = { downAt: now, workingAt: redisHeardAt };
+  if (primary.data?.isShuttingDown) return stopped(Reason.PrimaryStopped, sinceLastProbe);
   // After a gap or in an outage, check `min-replicas-to-write`: a write fence is lifted before a write trial sees it.
-  const isBackAfterGap = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
-  if (isFenced(primary.data) && (isBackAfterGap || lacksWrites(pass.before.outage)))
-    return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
-  const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefBlockSeconds);
+  if (isFenced(primary.data) && (wasDown || justResumed(pass) || now - redisDownSince > slackMs))
+    return stopped(Reason.PrimaryRefusesWrites, sinceLastProbe);
+  const block = lastingBlock(primary, pass, wasDown ? 0 : briefBlockSeconds);
   // A write trial is reported one probe late, while INFO shows at once when a disk fails and recovers.
-  const { writeBlock, diskFailingSince } = primary.memory;
+  const { writeBlock, diskFailingSince, run } = primary.memory;
   if (block === undefined || (block === 'disk' && diskFailingSince === undefined)) return undefined;
   const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;
-  const reportedAt = writeBlock?.since ?? pass.now;
+  const reportedAt = writeBlock?.since ?? now;
   const failingSince = (block === 'disk' ? diskFailingSince : undefined) ?? reportedAt;
   const since = reportedAt - failingSince < diskTrialMs ? failingSince : reportedAt;
-  return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
+  // The first probes of a process may find a block of any age.
+  return stopped(cause, {
+    downAt: since,
+    workingAt: since - (run?.since ?? 0) < slackMs ? undefined : since,
+  });
 }
 
 /** Returns the cause when a primary that a restore left without a replica fails. The verdict has no analysis then. */
@@ -126,43 +170,88 @@ function causeOfLoss({ data, host }: NodeFacts): string {
 }
 
 /**
- * Estimates when (ms) a failed primary stopped serving: normally, when it stopped answering probes. Its replicas' last
- * contact wins if clearly later (only the controller was cut off), or if clearly earlier and probes had a gap.
+ * A failed primary stopped between its last reply and the first probe without one. Its replicas' last contact counts
+ * instead if it is clearly later (only the controller was cut off), or if it falls into a gap between those probes.
  */
-export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
-  const { nodes, before, now, wall } = pass;
-  const { name, memory } = primary;
-  const unansweredSince = memory.redisDownSince ?? now;
-  const hadProbeGap = hasGap(pass, memory.redisHeardAt, unansweredSince);
-  const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
+export function lastSignsOfLife(pass: Pass, { name, memory }: NodeFacts): Evidence {
+  const downAt = memory.redisDownSince ?? pass.now;
+  const { redisHeardAt } = nodeMemory(pass.previous, name);
+  const workingAt = redisHeardAt && Math.min(redisHeardAt, downAt);
+  const hasGap = downAt - (workingAt ?? 0) > slackMs;
+  const contacts = pass.nodes.flatMap(({ follows, replica, memory: { heard } }) => {
     const unheardSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
     if (follows !== name || unheardSeconds === undefined) return [];
-    return (hadProbeGap ? undefined : heard?.at) ?? now - unheardSeconds * 1000;
+    return (hasGap ? undefined : heard?.at) ?? pass.now - unheardSeconds * 1000;
   });
-  if (contacts.length === 0) return unansweredSince;
-  const contact = Math.max(
-    ...contacts,
-    pastInstantOf({ now, wall }, before.primaryLastSeen?.time ?? stamp(wall, 0)),
-  );
-  const diedInGap = hadProbeGap && contact < unansweredSince - slackMs;
-  return diedInGap || contact > unansweredSince + slackMs ? contact : unansweredSince;
+  if (contacts.length === 0) return { downAt, workingAt };
+  const contact = Math.max(...contacts, workingAt ?? 0, storedSeenAt(pass));
+  if (contact > downAt + slackMs) return watchedAt(contact);
+  return { downAt: hasGap && contact < downAt - slackMs ? contact : downAt, workingAt };
 }
 
-export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
-  status.heartbeats?.some(({ name }) => name === unit) === true;
-
-/** True if a program without a heartbeat has failed on the node since `time`. The others' say nothing of it. */
-export function hasFailedUnconfirmed(pass: Pass, { memory }: NodeFacts, time: string): boolean {
-  const failedAt = (unit: string): number =>
-    Math.max(memory.unitRuns?.[unit]?.failedAt ?? 0, memory.unitFailures?.[unit]?.at ?? 0);
-  return wantedPrograms(pass).some(
-    ({ name }) => !hasHeartbeat(pass, name) && failedAt(name) >= instantOf(pass.wall, time),
+/** Returns why programs are down although the primary accepts writes. `isOpen`: an outage has begun already. */
+export function programFaults(pass: Pass, primary: NodeFacts, isOpen: boolean): Fault[] {
+  const { transition } = pass.status;
+  const programs = programNames(pass);
+  if (programs.length === 0) return [];
+  const units = unitsOn(primary.host).filter(({ name, runsOnce }) => !runsOnce && programs.includes(name));
+  // `doubt` marks a program that has never written a heartbeat, so its silence shows no hang.
+  const hung = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
+  const hangs = hung.map((one) => faultOf(pass, Reason.ProgramHung, [one.name], hangOf(pass, one)));
+  if (transition === undefined || transition.to === primary.name) {
+    const down = units.filter((unit) => isDown(pass, primary, unit, isOpen));
+    return [...hangs, ...down.flatMap((unit) => unitFault(pass, primary, unit, isOpen) ?? [])];
+  }
+  // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
+  const startAt = instantOf(pass.wall, transition.startTime);
+  const evidence = primary.isLeaving ? exitOf(pass, primary, units, startAt) : watchedAt(startAt);
+  const isEndHidden = loadingPrograms(pass, nodeOf(pass, transition.to)).some(
+    (unit) => !hasHeartbeat(pass, unit),
   );
+  return [...hangs, { ...faultOf(pass, transition.cause, programs, evidence), isEndHidden }];
 }
 
-/** True if a warm program still loads on the node, and only a heartbeat could show when it has finished. */
-const loadsUnseen = (pass: Pass, node: string): boolean =>
-  loadingPrograms(pass, nodeOf(pass, node)).some((unit) => !hasHeartbeat(pass, unit));
+/**
+ * A hang counts from the last heartbeat, if the controller saw that appear and has watched since. Otherwise the hang
+ * is certain only from the start of its timer, with a new controller or after a gap in the readings.
+ */
+function hangOf({ memory }: Pass, { name, since }: HungProgram): Evidence {
+  const known = memory.heartbeats?.[name];
+  const beatAt = known && lastBeatAt(known, undefined);
+  const workingAt = beatAt && Math.min(beatAt, since);
+  const wasWatched = known?.beatenAt !== undefined && known.movedAt - known.beatenAt < slackMs;
+  return wasWatched && workingAt ? watchedAt(workingAt) : { downAt: since, workingAt };
+}
+
+/** A unit opens an outage only if it was running before, or must wait because it may still run on another node. */
+function unitFault(pass: Pass, primary: NodeFacts, unit: UnitView, isOpen: boolean): Fault | undefined {
+  const { before, status, now } = pass;
+  const stopped = (evidence: Evidence): Fault => faultOf(pass, Reason.UnitsNotRunning, [unit.name], evidence);
+  if (isOpen || before.currentPrimary !== primary.name) return stopped(watchedAt(now));
+  const recorded = before.nodes?.find(({ name }) => name === primary.name)?.units;
+  const wasRunning = recorded?.some(({ name, state }) => name === unit.name && state === 'running');
+  if (wasRunning ?? isHostBack(pass, primary.name)) return stopped(exitOf(pass, primary, [unit], now));
+  const mustWait = conditionOf(status, 'UnitsPlaced')?.reason === Reason.UnitsNotProvedStopped;
+  return mustWait ? stopped(watchedAt(now)) : undefined;
+}
+
+function isDown(pass: Pass, primary: NodeFacts, unit: UnitView, isOpen: boolean): boolean {
+  const { name, state } = unit;
+  const { upSince = pass.now, exitedWith } = primary.memory.unitRuns?.[name] ?? {};
+  const standing = standingOf(primary, name, pass.now);
+  // A program that runs again opens no outage, but ends one only once it has stayed up. So does a warm one that has
+  // exited before its gate here, unless it has read the gate since.
+  const mayFailAgain =
+    standing === 'unproven' ||
+    (failedLoads(pass.status, primary.name).includes(name) && pass.now - upSince < recoveryMs);
+  return (
+    (state !== 'running' && !isResting(primary.memory, name)) ||
+    isBehindGate(unit) ||
+    standing === 'failing' ||
+    (exitedWith !== undefined && hasHeartbeat(pass, name)) ||
+    (isOpen ? mayFailAgain : wasRestarted(pass, primary, name))
+  );
+}
 
 /** Detects a restart between two probes: a program that has written heartbeats has a new process, with none yet. */
 function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
@@ -172,90 +261,20 @@ function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   return startedUpProcess(pass, primary, unit) === undefined;
 }
 
-/** When (ms) the unit exited. systemd forgets a unit that a shutdown has stopped, so then the previous probe counts. */
-function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, state }: UnitView): number {
-  if (endedSeconds !== undefined) return pass.now - endedSeconds * 1000;
-  const isForgotten = isLeaving && state !== 'running' && !isHostBack(pass, name);
-  return isForgotten ? (pass.previous.nodes[name]?.hostHeardAt ?? pass.now) : pass.now;
-}
-
-/**
- * Dates a hang by the last heartbeat, if the controller saw that appear and has watched since. Otherwise the hang's
- * timer began later, with a new controller or after a gap in the readings, and gives only a lower bound.
- */
-function hangFault({ memory }: Pass, { name, since }: HungProgram): Fault {
-  const known = memory.heartbeats?.[name];
-  const wasWatched = known?.beatenAt !== undefined && known.movedAt - known.beatenAt < slackMs;
-  const beatAt = wasWatched ? lastBeatAt(known, undefined) : undefined;
-  return {
-    cause: Reason.ProgramHung,
-    since: Math.min(since, beatAt ?? since),
-    atLeast: beatAt === undefined,
-  };
-}
-
-/** Returns why the programs are down although the primary accepts writes, or undefined if they work. */
-export function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
-  const { before, status, now, wall } = pass;
-  const { transition } = status;
-  const { name, host, memory } = primary;
-  const wanted = wantedPrograms(pass);
-  if (wanted.length === 0) return undefined;
-  // `doubt` marks a program that has never written a heartbeat, so its silence shows no hang.
-  const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
-  if (hung !== undefined) return hangFault(pass, hung);
-  // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
-  const exits = unitsOn(host)
-    .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
-    .map((unit) => exitedAt(pass, primary, unit));
-  if (transition !== undefined && transition.to !== name)
-    return {
-      cause: transition.cause,
-      since: Math.min(instantOf(wall, transition.startTime), ...exits),
-      atLeast: (primary.isLeaving && isHostBack(pass, name)) || loadsUnseen(pass, transition.to),
-      isEndHidden: loadsUnseen(pass, transition.to),
-    };
-  const notRunning = { cause: Reason.UnitsNotRunning, since: now };
-  if (host.state !== 'answers') {
-    // Without the host, open no outage. Let one end only if all programs were last seen running, and nothing
-    // can have stopped them since: neither a reboot nor a watchdog.
-    const wereRunning = wanted.every(
-      (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
-    );
-    const isSameRedis = before.internal?.primaryRun?.runId === primary.data?.runId;
-    return open === undefined || (wereRunning && isSameRedis && !hasWatchdog(primary))
-      ? undefined
-      : notRunning;
-  }
-  // A program that runs again opens no outage, but ends one only once it has stayed up.
-  const downStandings = open === undefined ? ['failing'] : ['failing', 'unproven'];
-  // So does a warm one that has exited before its gate here, unless it has read the gate since.
-  const mayFailAgain = (unit: string): boolean =>
-    open !== undefined &&
-    failedLoads(status, name).includes(unit) &&
-    now - (memory.unitRuns?.[unit]?.upSince ?? now) < recoveryMs;
-  const isDown = (unit: UnitView): boolean =>
-    mayFailAgain(unit.name) ||
-    (unit.state !== 'running' && !isResting(memory, unit.name)) ||
-    isBehindGate(unit) ||
-    downStandings.includes(standingOf(primary, unit.name, now)) ||
-    (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
-  const downUnits = host.units.filter(
-    (unit) =>
-      wanted.some((one) => one.name === unit.name) &&
-      unit.runsOnce !== true &&
-      (isDown(unit) || (open === undefined && wasRestarted(pass, primary, unit.name))),
-  );
-  if (downUnits.length === 0) return undefined;
-  if (open !== undefined || before.currentPrimary !== name) return notRunning;
-  // Open an outage only if a program was running before, or must wait because it may still run on another node.
-  const recordedUnits = before.nodes?.find((node) => node.name === name)?.units;
-  const exited = downUnits.find(
-    (unit) =>
-      recordedUnits?.some((one) => one.name === unit.name && one.state === 'running') ??
-      isHostBack(pass, name),
-  );
-  if (exited !== undefined)
-    return { ...notRunning, since: exitedAt(pass, primary, exited), atLeast: isHostBack(pass, name) };
-  return conditionOf(status, 'UnitsPlaced')?.reason === Reason.UnitsNotProvedStopped ? notRunning : undefined;
+/** The first exit among the units, and no later than `latestAt` (ms). */
+function exitOf(
+  pass: Pass,
+  { name, isLeaving }: NodeFacts,
+  units: readonly UnitView[],
+  latestAt: number,
+): Evidence {
+  const probedAt = pass.previous.nodes[name]?.hostHeardAt;
+  const wasWatched = !isHostBack(pass, name);
+  const exits = units.flatMap(({ endedSeconds, state }) => {
+    if (endedSeconds !== undefined) return pass.now - endedSeconds * 1000;
+    // systemd forgets a unit that a shutdown has stopped, so then the previous probe counts.
+    return isLeaving && state !== 'running' && wasWatched ? (probedAt ?? []) : [];
+  });
+  const downAt = Math.min(latestAt, ...exits);
+  return { downAt, workingAt: wasWatched ? downAt : probedAt };
 }

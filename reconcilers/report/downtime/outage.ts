@@ -1,67 +1,78 @@
+/**
+ * Follows an outage, which lasts from the first stop of writes or programs until all work again, across any number of
+ * changes and controllers. Each pass enters what it sees into the sightings, and derives `status.outage` from them.
+ */
 import { mapStrings } from '../../../crd/mask.ts';
-import { leaseSecondsOf } from '../../../crd/spec/policy-spec.ts';
-import type { Outage } from '../../../crd/status/outage-status.ts';
+import type { Program, Resume, Sightings } from '../../../crd/status/sightings-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { hasTooFewReplicas, isFenced } from '../../facts/closed-to-writes.ts';
+import { hasTooFewReplicas } from '../../facts/closed-to-writes.ts';
 import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
-import type { NodeFacts } from '../../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { withInternal } from '../../facts/internal.ts';
-import { wantedPrograms } from '../../facts/programs/held-units.ts';
+import type { Memory } from '../../facts/memory.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
-import { openOutage } from '../../facts/situation.ts';
-import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
+import { diskTrialMs } from '../../facts/replication/could-reconnect.ts';
+import { instantOf, restamp, stamp } from '../../facts/time/wall-clock.ts';
+import { hasWatchdog } from '../../fencing/lease.ts';
 import { withFields } from '../../fields.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
 import { Reason } from '../../reasons.ts';
-import { freshWatchdogStops } from '../../transition/history.ts';
-import { stoppedSeconds } from '../change-lines.ts';
-import {
-  type Fault,
-  hasFailedUnconfirmed,
-  isHostBack,
-  justResumed,
-  lacksWrites,
-  mayRefuseForDisk,
-  type Pass,
-  programFault,
-  slackMs,
-  writeFault,
-} from './faults.ts';
-import { phaseOf } from './phase.ts';
-import { withRecovery } from './recovery.ts';
-import { withLastWorking, withNeededSightings, withWorkingAgain } from './sightings.ts';
-import { primaryRun, unseenStop } from './unseen-stops.ts';
+import { type Fault, isHostBack, type Pass, programFaults, programNames, writeFault } from './faults.ts';
+import { lacksWrites, outageOf, secondsBetween, slackMs } from './figures.ts';
+import { type Recovery, withProgramsBack, writesResume } from './recovery.ts';
+import { newOutage, withFault, withPastFault } from './sightings.ts';
+import { primaryRun, type UnseenStop, unseenStop, watchdogStop } from './unseen-stops.ts';
 
-/**
- * Updates `status.outage`, the current or last downtime, and copies it to the change of primary made during
- * it. An outage lasts from the first stop of writes or programs until all work again, across any number of
- * changes and controllers.
- */
-export function withOutage(pass: Pass): Status {
+/** Returns status with the outage, and memory with the last probe that found writes down. */
+export function withOutage(pass: Pass): Pick<GroupFacts, 'status' | 'memory'> {
   const { before, wall } = pass;
-  const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
-  const advanced = before.currentPrimary === undefined ? undefined : advanceOutage(amended);
-  const outage = advanced && withWorkingAgain(pass, advanced);
-  const run = primaryRun(pass, nodeOf(pass, pass.status.currentPrimary ?? ''));
-  const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
-  const { lastTransition: last, history = [] } = status;
-  if (outage === undefined || last === undefined) return status;
-  const { startTime, endTime = stamp(wall, pass.now), writesStopTime = startTime } = outage;
-  const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
-  if (!isInOrder(startTime, last.startTime) || !isInOrder(last.startTime, endTime)) return status;
-  // A write stop after that change may belong to a next one, so copy it only once no outage or change is open.
-  if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
-    return status;
-  const record = { ...last, outage: withNeededSightings(outage) };
-  return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
+  const recorded = nodeOf(pass, pass.status.currentPrimary ?? '');
+  const primary = nodeOf(pass, pass.verdict.current ?? '');
+  // All times of an outage are written by the present clock, so that a step of it does not distort the durations.
+  const stored = mapStrings(before.internal?.sightings, (text) => restamp(wall, text));
+  const unseen = unseenStop(pass, recorded);
+  const known = withHostReport(pass, recorded, stored, unseen);
+  const fault = hasManualPrimary(pass)
+    ? undefined
+    : writeFault(pass, primary, known?.writes?.state === 'Down');
+  const memory = withWritesDown(pass, fault === undefined ? unseen?.until : pass.begunAt);
+  const seen =
+    before.currentPrimary === undefined ? undefined : withProbe({ ...pass, memory }, primary, known, fault);
+  const isPast = seen === stored && before.outage?.endTime !== undefined;
+  const sightings = isPast ? before.internal?.sightings : seen;
+  const outage = isPast ? before.outage : seen && outageOf(seen);
+  const status = withInternal(withFields(pass.status, { outage }), {
+    sightings,
+    primaryRun: primaryRun(pass, recorded),
+  });
+  return { status: withOutageInHistory(pass, status), memory };
 }
 
-/** Returns the stored outage, corrected with what the primary's node reports about a time that no probe covered. */
-function amendedOutage(pass: Pass): Outage | undefined {
-  const primary = nodeOf(pass, pass.status.currentPrimary ?? '');
-  const stored = wasOnlyCutOff(pass, primary) ? undefined : pass.before.outage;
-  return withUnseenStop(pass, primary, withWatchdogStop(pass, primary, stored));
+/** Remembers when (ms) writes were last found down. That is uncertain once a successor may have been promoted unseen. */
+function withWritesDown({ memory, before }: Pass, at: number | undefined): Memory {
+  const mayBeReplaced = before.transition !== undefined && !memory.progress?.isUnpromoted;
+  return at === undefined || mayBeReplaced
+    ? memory
+    : { ...memory, writesDownAt: Math.max(at, memory.writesDownAt ?? 0) };
+}
+
+/** Enters what the primary's node reports about a time that no probe covered. */
+function withHostReport(
+  pass: Pass,
+  node: NodeFacts,
+  stored: Sightings | undefined,
+  unseen: UnseenStop | undefined,
+): Sightings | undefined {
+  const last = wasOnlyCutOff(pass, node) ? undefined : stored;
+  const beganAt = last === undefined ? 0 : instantOf(pass.wall, last.group.stop.firstDownTime);
+  const stopped = watchdogStop(pass, node);
+  // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
+  const isOver =
+    stopped && last?.node !== node.name && beganAt <= instantOf(pass.wall, stopped.stop.firstDownTime);
+  const known = stopped ? withPastFault(pass, isOver ? undefined : last, stopped) : last;
+  const isOldRefusal = unseen?.cause === Reason.PrimaryRefusesWrites && unseen.until < beganAt - slackMs;
+  return unseen === undefined || isOldRefusal ? known : withPastFault(pass, known, unseen);
 }
 
 /**
@@ -75,180 +86,53 @@ const wasOnlyCutOff = ({ before, verdict }: Pass, { primary }: NodeFacts): boole
   primary?.replicationId === before.primaryReplicationId &&
   !isTrue(before, 'PrimaryAvailable');
 
-/** Opens or reopens an outage if the primary's watchdog turns out to have stopped the programs. */
-function withWatchdogStop(pass: Pass, { name }: NodeFacts, last: Outage | undefined): Outage | undefined {
-  const { before, status, wall } = pass;
-  const since = instantOr0(wall, freshWatchdogStops(before, status).find(({ to }) => to === name)?.startTime);
-  // An old stop looks fresh once it has left the history.
-  const isNew = since > instantOr0(wall, before.lastTransition?.startTime);
-  if (!isNew || wantedPrograms(pass).length === 0) return last;
-  // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
-  const related = last?.node === name || instantOr0(wall, last?.startTime) > since ? last : undefined;
-  const outage = outageForFault(pass, related, { cause: Reason.StoppedByWatch, since });
-  return withFields(outage, { endTime: undefined });
+/** Enters what this probe shows. `fault` is that of writes. */
+function withProbe(
+  pass: Pass,
+  primary: NodeFacts,
+  known: Sightings | undefined,
+  fault: Fault | undefined,
+): Sightings | undefined {
+  const isSettled = pass.verdict.settled && primary.primary !== undefined;
+  if (known === undefined || known.group.state === 'Back') {
+    const [first] = fault ? [fault] : isSettled ? programFaults(pass, primary, false) : [];
+    return first === undefined ? known : newOrRelapsed(pass, primary, known, first);
+  }
+  if (fault !== undefined) return withFault(known, fault);
+  const sightings = withWrites({ ...pass, primary, sightings: known }, isSettled);
+  return isSettled ? withPrograms({ ...pass, primary, sightings }) : sightings;
 }
 
-/** Merges in a reboot, Redis restart or write refusal that happened while the primary's host was out of sight. */
-function withUnseenStop(pass: Pass, node: NodeFacts, last: Outage | undefined): Outage | undefined {
-  const { wall } = pass;
-  const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
-  const isRefusal = stop?.cause === Reason.PrimaryRefusesWrites;
-  if (stop === undefined || (isRefusal && stop.until < instantOr0(wall, last?.startTime) - slackMs))
-    return last;
-  const outage = outageForFault(pass, last, stop);
-  const isRecorded = lacksWrites(outage) || instantOr0(wall, outage.writesResumeTime) >= stop.since;
-  const stopped = isRecorded
-    ? withEarlierWriteStop(pass, outage, stop)
-    : withWriteStop(pass, outage, { ...stop, atLeast: true });
-  const hasResumed = lacksWrites(stopped) && node.primary !== undefined && !isFenced(node.data);
-  // A controller that has been watching a recorded stop sees its end, and `advanceOutage` dates it.
-  const isEndUnseen = !isRecorded || justResumed(pass);
-  return hasResumed && isEndUnseen ? withUnseenResume(pass, stopped, stop.until) : stopped;
+/** Ends a stop of writes once a primary accepts them, or may do so. */
+function withWrites(recovery: Recovery, isSettled: boolean): Sightings {
+  const { sightings, verdict } = recovery;
+  if (sightings.writes?.state !== 'Down') return sightings;
+  const { stop } = sightings.writes;
+  const back = (resume: Resume): Sightings => ({ ...sightings, writes: { state: 'Back', stop, resume } });
+  const resume = writesResume(recovery, stop);
+  if (isSettled || hasManualPrimary(recovery)) return back(resume);
+  // A replica hears the primary, but no probe shows whether it accepts writes.
+  const isHeard = verdict.analysis?.reason === Reason.PrimaryIsolatedFromController;
+  return isHeard ? back({ lastDownTime: resume.lastDownTime }) : sightings;
 }
 
-/** Backdates the recorded write stop to the fault, unless the outage has had several. */
-function withEarlierWriteStop({ now, wall }: Pass, outage: Outage, { since }: Fault): Outage {
-  const { writesStopTime = stamp(wall, now), earlierStopSeconds } = outage;
-  const isEarlier = since < instantOf(wall, writesStopTime) - slackMs && earlierStopSeconds === undefined;
-  return isEarlier ? { ...outage, writesStopTime: stamp(wall, since) } : outage;
+function withPrograms(recovery: Recovery): Sightings {
+  const { primary, now } = recovery;
+  // If the primary's disk has only just failed, it is too early to tell whether Redis refuses writes for that.
+  if (now - (primary.memory.diskFailingSince ?? Number.NEGATIVE_INFINITY) < diskTrialMs)
+    return recovery.sightings;
+  const faults = programFaults(recovery, primary, true);
+  const sightings = faults.reduce(withFault, recovery.sightings);
+  const faulty = faults.flatMap(({ programs }) => programs);
+  return areUnitsKnown(recovery) ? withProgramsBack({ ...recovery, sightings }, faulty) : sightings;
 }
 
-const instantOr0 = (wall: Wall, time: string | undefined): number =>
-  time === undefined ? 0 : instantOf(wall, time);
-
-/** Returns the outage of a past fault: a new one if `last` had ended before it, else `last`, backdated if need be. */
-function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
-  const { now, wall } = pass;
-  if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
-    return newOutage(pass, { ...fault, atLeast: true });
-  if (fault.since > instantOf(wall, last.startTime) - slackMs) return last;
-  return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
-}
-
-/** Begins a write stop. An outage holds the times of its latest one only; `earlierStopSeconds` sums up the others. */
-function withWriteStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
-  return withFields(open, {
-    earlierStopSeconds: stoppedSeconds(open) || undefined,
-    writesStopTime: stamp(wall, Math.max(since, instantOf(wall, open.writesResumeTime ?? open.startTime))),
-    writesResumeTime: undefined,
-    unitsStartTime: undefined,
-    endTime: undefined,
-    atLeast: atLeast || open.atLeast,
-  });
-}
-
-/** Ends a write stop whose end no probe saw, at the last time at which writes were certainly stopped. */
-function withUnseenResume({ before, wall }: Pass, open: Outage, until = 0): Outage {
-  const known = [open.writesStopTime, before.outage?.detectionTime, before.transition?.startTime];
-  const at = Math.max(until, ...known.map((time) => instantOr0(wall, time)));
-  return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
-}
-
-/** Advances the outage by one probe, according to its phase. */
-function advanceOutage(pass: Pass): Outage | undefined {
-  const primary = nodeOf(pass, pass.verdict.current ?? '');
-  const open = restamped(openOutage(pass.before), pass.wall);
-  if (open === undefined) return whileWorking(pass, primary) ?? pass.before.outage;
-  const advance = phaseOf(open) === 'writesStopped' ? whileWritesStopped : whileProgramsDown;
-  return advance(pass, primary, open) ?? pass.before.outage;
-}
-
-const isSettled = ({ verdict }: Pass, { primary }: NodeFacts): boolean =>
-  verdict.settled && primary !== undefined;
-
-/** Opens an outage for a fault of writes or programs. Like the two below, it returns undefined if nothing changes. */
-function whileWorking(pass: Pass, primary: NodeFacts): Outage | undefined {
-  if (hasManualPrimary(pass)) return undefined;
-  const stop = writeFault(pass, primary);
-  if (stop !== undefined) return withWriteStop(pass, newOutage(pass, stop), stop);
-  const fault = isSettled(pass, primary) ? programFault(pass, primary, undefined) : undefined;
-  return fault && newOrReopened(pass, fault);
-}
-
-/** Ends the write stop once a primary accepts writes, or may do so. */
-function whileWritesStopped(pass: Pass, primary: NodeFacts, open: Outage): Outage | undefined {
-  const { verdict, previous, now, wall } = pass;
-  if (hasManualPrimary(pass)) return { ...open, writesResumeTime: stamp(wall, now) };
-  if (writeFault(pass, primary) !== undefined) return open;
-  // It may be serving again if a replica hears it, or if it turns out to be open after it has rejected the controller.
-  const mayHaveResumed = verdict.settled
-    ? wasRejected(pass, primary)
-    : verdict.analysis?.reason === Reason.PrimaryIsolatedFromController;
-  if (mayHaveResumed) return withUnseenResume(pass, open, previous.nodes[primary.name]?.redisUnreachableAt);
-  return isSettled(pass, primary)
-    ? withPrograms(pass, primary, withWritesBack(pass, primary, open))
-    : undefined;
-}
-
-/** Waits for the programs, unless writes stop as well. */
-function whileProgramsDown(pass: Pass, primary: NodeFacts, open: Outage): Outage | undefined {
-  if (hasManualPrimary(pass)) return undefined;
-  const stop = writeFault(pass, primary);
-  if (stop !== undefined) return withWriteStop(pass, open, stop);
-  return isSettled(pass, primary) ? withPrograms(pass, primary, open) : undefined;
-}
-
-/** Dates the end of a write stop, now that a settled primary accepts writes. */
-function withWritesBack(pass: Pass, primary: NodeFacts, open: Outage): Outage {
-  const { before } = pass;
-  // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
-  const { progress } = pass.memory;
-  const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
-  const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The second case
-  // needs its own test, because the takeover has used up the one pass in which `justResumed` is true.
-  const { knownRole, previousView } = pass.previous.nodes[primary.name] ?? {};
-  const wasNotSeenAsReplica = knownRole === 'primary' || previousView === undefined;
-  const isResumeUnseen =
-    promotedAt === undefined &&
-    (justResumed(pass) || (isPromoted && wasNotSeenAsReplica && progress !== undefined));
-  const stopped = withoutLastLease(pass, open);
-  return isResumeUnseen ? withUnseenResume(pass, stopped) : withResume(pass, primary, stopped, promotedAt);
-}
-
-/** Lets `withRecovery` end an outage whose writes work, once the programs have no fault either. */
-function withPrograms(pass: Pass, primary: NodeFacts, open: Outage): Outage {
-  if (mayRefuseForDisk(pass, primary)) return open;
-  return programFault(pass, primary, open) === undefined
-    ? withRecovery(pass, primary, open)
-    : withFields(open, { unitsStartTime: undefined });
-}
-
-/**
- * A primary that vanished with its replicas may only have been cut off, and served until its lease expired.
- * After its reboot, or a failover, nothing tells. So only the time since then counts, as a lower bound.
- */
-function withoutLastLease({ spec, before, begunAt, wall }: Pass, open: Outage): Outage {
-  const leaseMs = leaseSecondsOf(spec) * 1000;
-  const { cause, startTime, writesStopTime, atLeast } = open;
-  if (cause !== Reason.PrimaryUnreachable || !atLeast || writesStopTime !== startTime) return open;
-  const changedAt = before.transition === undefined ? begunAt : instantOf(wall, before.transition.startTime);
-  const since = stamp(wall, Math.min(instantOf(wall, startTime) + leaseMs, changedAt));
-  return { ...open, startTime: since, writesStopTime: since };
-}
-
-/**
- * Ends a write stop at the promotion, or else at the lift of the write fence, or else at this probe. A
- * watchdog or a returning replica may have ended it at any time since the previous probe. So a lower bound
- * ends at that probe, and the outage becomes one if that was long ago.
- */
-function withResume(pass: Pass, { name, memory }: NodeFacts, open: Outage, promotedAt?: number): Outage {
-  const { previous, begunAt, wall } = pass;
-  if (promotedAt !== undefined) return { ...open, writesResumeTime: stamp(wall, promotedAt) };
-  const stoppedAt = instantOf(wall, open.writesStopTime ?? open.startTime);
-  const { openedAt = 0, run } = memory;
-  const { redisHeardAt = 0, redisUnreachableAt = 0, closedAt = 0 } = previous.nodes[name] ?? {};
-  const seenAt = openedAt >= Math.max(stoppedAt, redisHeardAt, run?.since ?? 0) ? openedAt : begunAt;
-  const probedAt = Math.max(redisHeardAt, redisUnreachableAt, closedAt);
-  return open.atLeast || (redisHeardAt > stoppedAt && seenAt - probedAt > slackMs)
-    ? { ...open, writesResumeTime: stamp(wall, Math.max(stoppedAt, probedAt)), atLeast: true }
-    : { ...open, writesResumeTime: stamp(wall, seenAt) };
-}
-
-/** Whether Redis itself rejected the previous probe. It may have been serving its other clients meanwhile. */
-function wasRejected({ previous }: Pass, { name }: NodeFacts): boolean {
-  const { turnsAway, previousView, drops } = previous.nodes[name] ?? {};
-  return turnsAway === true && previousView === undefined && drops === undefined;
+/** Without the host, programs count as running only if they last were, and no reboot or watchdog can have stopped them. */
+function areUnitsKnown({ primary, ...pass }: Recovery): boolean {
+  const runs = programNames(pass).map((name) => primary.memory.unitRuns?.[name]);
+  if (primary.host.state === 'answers' || runs.length === 0) return true;
+  const isSameRedis = pass.before.internal?.primaryRun?.runId === primary.data?.runId;
+  return isSameRedis && !hasWatchdog(primary) && runs.every((run) => run?.seen === 'running' && !run.isGated);
 }
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
@@ -263,44 +147,39 @@ const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
       branchedOff(before, primary, verdict.current ?? ''),
   );
 
-/** Converts all times of an outage to the present wall clock, so that a clock step does not distort its durations. */
-const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
-  mapStrings(outage, (text) => restamp(wall, text));
-
-function newOutage(pass: Pass, fault: Fault): Outage {
-  const { before, now, wall } = pass;
-  const lastEnd = pastInstantOf(pass, before.outage?.endTime ?? stamp(wall, 0));
-  const outage: Outage = {
-    cause: fault.cause,
-    ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
-    startTime: stamp(wall, Math.min(now, Math.max(fault.since, lastEnd))),
-    detectionTime: stamp(wall, now),
-    ...(fault.atLeast && { atLeast: true }),
-  };
-  return withLastWorking(pass, outage, fault);
-}
-
 /**
- * Opens an outage for a program fault, or reopens the last one as `relapsed` if the programs never really recovered: no
- * heartbeat confirmed their start, and they failed during a change of primary or within `recoveryMs` of that start.
+ * Begins an outage, or reopens the last one as `relapsed` if the programs never really recovered: no heartbeat
+ * confirmed their start, and they failed during a change of primary or within `recoveryMs` of that start.
  */
-function newOrReopened(pass: Pass, fault: Fault): Outage {
-  const { transition, currentPrimary } = pass.before;
-  const outage = restamped(pass.before.outage, pass.wall);
+function newOrRelapsed(pass: Pass, primary: NodeFacts, last: Sightings | undefined, fault: Fault): Sightings {
+  const { before, status } = pass;
   // A rollback ends an outage. What began it is the failure that the rollback answers.
-  const failure = fault.cause === Reason.PutBack ? pass.status.failedAttempt?.reason : undefined;
-  const fresh = newOutage(pass, { ...fault, cause: failure ?? fault.cause });
-  if (outage?.unitsStartTime === undefined || wasConfirmed(pass, outage)) return fresh;
-  const { endTime: _ended, heartbeatTime: _beat, unitsStartTime, ...continued } = outage;
-  const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
+  const isRollback = fault.cause === Reason.PutBack;
+  const cause = (isRollback ? status.failedAttempt?.reason : undefined) ?? fault.cause;
   // After a promotion by hand, the programs have not exited: they have yet to move.
-  const hasExited = fault.cause === Reason.UnitsNotRunning && currentPrimary === pass.verdict.current;
-  const isShutDown = nodeOf(pass, currentPrimary ?? '').isLeaving || fault.atLeast === true;
-  const hasFailed = fault.cause === Reason.PutBack || (hasExited && !isShutDown);
-  return isSoon && hasFailed ? { ...continued, relapsed: true } : fresh;
+  const hasExited = fault.cause === Reason.UnitsNotRunning && before.currentPrimary === primary.name;
+  const hasFailed = isRollback || (hasExited && !primary.isLeaving && !isHostBack(pass, primary.name));
+  const wasUnproven = (one: Program): boolean =>
+    one.state === 'Back' &&
+    one.isRestarted === true &&
+    !one.isConfirmed &&
+    (before.transition !== undefined ||
+      secondsBetween(one.start.lastDownTime, fault.stop.firstDownTime) * 1000 < recoveryMs);
+  return hasFailed && last?.programs?.some((one) => fault.programs.includes(one.name) && wasUnproven(one))
+    ? { ...withFault(last, fault), relapsed: true }
+    : newOutage(pass, { ...fault, cause });
 }
 
-/** Whether heartbeats confirmed the end of an outage. */
-const wasConfirmed = (pass: Pass, { heartbeatTime, startTime }: Outage): boolean =>
-  heartbeatTime !== undefined &&
-  !hasFailedUnconfirmed(pass, nodeOf(pass, pass.verdict.current ?? ''), startTime);
+/** Copies the outage to the change of primary that was made during it. */
+function withOutageInHistory({ now, wall }: Pass, status: Status): Status {
+  const { outage, lastTransition: last, history = [] } = status;
+  if (outage === undefined || last === undefined) return status;
+  const { startTime, endTime = stamp(wall, now), writesStopTime = startTime } = outage;
+  const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
+  if (!isInOrder(startTime, last.startTime) || !isInOrder(last.startTime, endTime)) return status;
+  // A write stop after that change may belong to a next one, so copy it only once no outage or change is open.
+  if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
+    return status;
+  const record = { ...last, outage };
+  return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
+}

@@ -1,70 +1,71 @@
-/**
- * Records when writes, and the whole group, were last seen working and first seen working again. No outage can have
- * lasted longer, whatever the controller has missed in between.
- */
-import type { Outage, Sightings } from '../../../crd/status/outage-status.ts';
-import { nodeOf } from '../../facts/derive.ts';
-import { type HeartbeatMemory, lastBeatAt } from '../../facts/programs/heartbeat.ts';
-import { wantedPrograms } from '../../facts/programs/held-units.ts';
-import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
+/** Enters a fault into the sightings: it begins an outage, or takes more things down in the one that is open. */
+import type { Interruption, Program, Sightings, Stop } from '../../../crd/status/sightings-status.ts';
+import { isInFuture, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
-import { Reason } from '../../reasons.ts';
-import { type Fault, hasHeartbeat, type Pass, slackMs } from './faults.ts';
+import type { Fault, Pass } from './faults.ts';
+import { isWatched, latest, resumeTime, secondsBetween, slackMs } from './figures.ts';
 
-/** Adds to a new outage what was last seen working before its fault. */
-export function withLastWorking(pass: Pass, outage: Outage, fault: Fault): Outage {
-  const heartbeats = wantedPrograms(pass)
-    .filter(({ name }) => hasHeartbeat(pass, name))
-    .flatMap(({ name }) => pass.memory.heartbeats?.[name] ?? []);
-  const beats = heartbeats.map((known) => lastBeatAt(known, undefined));
-  const probedAt = lastGoodProbeAt(pass, fault);
-  // A probe does not show a hang.
-  const witnesses = fault.cause === Reason.ProgramHung ? beats : [probedAt, ...beats];
-  const since = (times: readonly (number | undefined)[]): Sightings | undefined =>
-    times.every((at) => at !== undefined)
-      ? { lastWorkingTime: stamp(pass.wall, Math.min(fault.since, ...times)) }
-      : undefined;
-  return withFields(outage, {
-    writesSeen: since([probedAt]),
-    groupSeen: fault.isEndHidden ? undefined : since(witnesses),
-    atLeast: outage.atLeast || heartbeats.some((known) => wasSilentBefore(known, fault)) || undefined,
+/** Leaves out what lies before `time`, since that is accounted for. */
+const notBefore = (time: string, { lastWorkingTime = time, firstDownTime }: Stop): Stop => ({
+  lastWorkingTime: latest(time, lastWorkingTime),
+  firstDownTime: latest(time, firstDownTime),
+});
+
+export function newOutage(pass: Pass, fault: Fault): Sightings {
+  const { currentPrimary: node, outage: { endTime } = {} } = pass.before;
+  const stop =
+    endTime === undefined || isInFuture(pass, endTime) ? fault.stop : notBefore(endTime, fault.stop);
+  const begun = { cause: fault.cause, detectionTime: stamp(pass.wall, pass.now) };
+  const outage = withFault({ ...begun, group: { state: 'Down', stop } }, { ...fault, stop });
+  return withFields(outage, { node, isEndHidden: fault.isEndHidden || undefined });
+}
+
+/** Takes down what the fault names, and the group with it. A program keeps its first stop. */
+export function withFault(sightings: Sightings, { stop, writes, programs: names }: Fault): Sightings {
+  const programs = new Map(sightings.programs?.map((one) => [one.name, one]));
+  for (const name of names)
+    programs.set(name, { name, state: 'Down', stop: programs.get(name)?.stop ?? stop });
+  return withFields(sightings, {
+    group: { state: 'Down', stop: sightings.group.stop },
+    programs: [...programs.values()],
+    ...(writes && writesAfter(sightings, writes)),
   });
 }
 
-/** When (ms) the primary's Redis and its host were last probed without the fault. undefined: no probe is known to be. */
-function lastGoodProbeAt(pass: Pass, { since, atLeast }: Fault): number | undefined {
-  const { before, previous, wall } = pass;
-  const { name, host } = nodeOf(pass, before.currentPrimary ?? '');
-  const { redisHeardAt, hostHeardAt = host.state === 'none' ? redisHeardAt : undefined } =
-    previous.nodes[name] ?? {};
-  const storedAt = before.primaryLastSeen && instantOf(wall, before.primaryLastSeen.time);
-  const at = redisHeardAt === undefined ? storedAt : hostHeardAt && Math.min(redisHeardAt, hostHeardAt);
-  // A fault that probes needed time to recognize may be older than all of them.
-  return at !== undefined && atLeast && at > since ? undefined : at;
-}
-
-/** True if a program had missed its usual heartbeats before the fault, as when it hangs and is then killed. */
-const wasSilentBefore = ({ goodAt, movedAt, paceMs = 0 }: HeartbeatMemory, { since }: Fault): boolean =>
-  paceMs > 0 && Math.min(goodAt, since) - movedAt > paceMs + slackMs;
-
-/** Dates what this probe is the first to see working again, and withdraws that from what has stopped once more. */
-export function withWorkingAgain({ verdict, now, wall }: Pass, outage: Outage): Outage {
-  const updated = (seen: Sightings | undefined, backTime: string | undefined): Sightings | undefined => {
-    if (seen === undefined) return undefined;
-    const { lastWorkingTime, workingAgainTime } = seen;
-    if (backTime === undefined) return { lastWorkingTime };
-    if (workingAgainTime && instantOf(wall, workingAgainTime) >= instantOf(wall, backTime)) return seen;
-    return verdict.settled ? { lastWorkingTime, workingAgainTime: stamp(wall, now) } : { lastWorkingTime };
+/** Only the latest stop of writes is kept, so that status stays bounded. The lengths of the others are added up. */
+function writesAfter({ group, writes, earlierStopSeconds = 0 }: Sightings, stop: Stop): Partial<Sightings> {
+  if (writes === undefined) {
+    const isEarlier = secondsBetween(stop.firstDownTime, group.stop.firstDownTime) > 0;
+    return { writes: { state: 'Down', stop: isEarlier ? group.stop : stop } };
+  }
+  if (writes.state === 'Down') return {};
+  const resumed = resumeTime(writes.resume);
+  const next = notBefore(resumed, stop);
+  // If the earlier length is only a lower bound, the upper bound of the sum must still cover that stop.
+  const { lastWorkingTime } = isWatched(writes) ? next : writes.stop;
+  return {
+    writes: { state: 'Down', stop: withFields(next, { lastWorkingTime }) },
+    earlierStopSeconds: earlierStopSeconds + secondsBetween(writes.stop.firstDownTime, resumed) || undefined,
   };
-  return withFields(outage, {
-    writesSeen: updated(outage.writesSeen, outage.writesResumeTime),
-    groupSeen: updated(outage.groupSeen, outage.endTime),
-  });
 }
 
-/** Keeps the history short: only what stopped, and was not watched throughout, needs an upper bound. */
-export const withNeededSightings = (outage: Outage): Outage =>
-  withFields(outage, {
-    writesSeen: outage.atLeast && outage.writesStopTime !== undefined ? outage.writesSeen : undefined,
-    groupSeen: outage.atLeast ? outage.groupSeen : undefined,
-  });
+/** Enters a fault that a host reports afterwards. Where the sightings have it already, it can only move their start. */
+export function withPastFault(pass: Pass, last: Sightings | undefined, fault: Fault): Sightings {
+  const { cause, stop, programs } = fault;
+  const covers = (seen: Interruption | Program): boolean =>
+    seen.state !== 'Back' || secondsBetween(resumeTime(seen.resume), stop.firstDownTime) === 0;
+  const backdated = (seen: Interruption): Interruption => {
+    if (secondsBetween(stop.firstDownTime, seen.stop.firstDownTime) * 1000 <= slackMs) return seen;
+    const { lastWorkingTime = stop.firstDownTime } = seen.stop;
+    const wasSeenBefore = secondsBetween(lastWorkingTime, stop.firstDownTime) > 0;
+    return { ...seen, stop: wasSeenBefore ? { ...stop, lastWorkingTime } : stop };
+  };
+  if (last === undefined || !covers(last.group)) return newOutage(pass, fault);
+  const group = backdated(last.group);
+  const outage = group === last.group ? last : { ...last, cause, group };
+  const { writes, earlierStopSeconds } = outage;
+  if (fault.writes && writes !== undefined && covers(writes))
+    return earlierStopSeconds === undefined ? { ...outage, writes: backdated(writes) } : outage;
+  const isKnown = programs.every((name) => outage.programs?.some((one) => one.name === name && covers(one)));
+  return isKnown && !fault.writes ? outage : withFault(outage, fault);
+}

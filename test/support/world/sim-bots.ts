@@ -1,5 +1,6 @@
 import type { HeartbeatSpec } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';
+import { openOutage } from '../../../reconcilers/facts/situation.ts';
 import { SimGroup, units } from './sim-group.ts';
 
 /** A program beside Redis that loads, then writes a heartbeat every second into a source that is asked every 10 s. */
@@ -27,7 +28,7 @@ export class SimBots {
   clockMs = 0;
   /** The node that the source names beside each heartbeat. */
   from: string | undefined;
-  /** The real controller reads more often in an outage. */
+  /** In an outage, the source is read at least every second, as by the real controller. */
   readEveryMs = 10_000;
   readonly #views = new Map<string, HeartbeatView>();
 
@@ -66,8 +67,9 @@ export class SimBots {
     const since = host?.units.get(name)?.since;
     const works = host !== undefined && since !== undefined && now - since >= bot.loadMs;
     if (works && bot.writes && !bot.hangs(now, host.name)) bot.beatAt = now - (now % 1_000);
-    const readAt = now - (now % this.readEveryMs);
-    if (this.#views.get(name)?.readAt === readAt) return;
+    const everyMs = openOutage(this.group.status) ? Math.min(this.readEveryMs, 1_000) : this.readEveryMs;
+    const readAt = now - (now % everyMs);
+    if ((this.#views.get(name)?.readAt ?? 0) >= readAt) return;
     const beat = bot.beatAt === undefined ? {} : { beatAt: bot.beatAt + this.clockMs };
     const node = this.from === undefined ? {} : { node: this.from };
     const seen =

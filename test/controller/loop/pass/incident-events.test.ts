@@ -42,5 +42,5 @@ test('after 14 crashes and reboots, each of the last ten is a handful of events,
   const lines = stringify(stage.stored.status, { lineWidth: 0, aliasDuplicateObjects: false }).split(
     '\n',
   ).length;
-  assert.ok(lines <= 1_400, `${lines} lines`);
+  assert.ok(lines <= 1_450, `${lines} lines`);
 });

@@ -46,7 +46,7 @@ const forScripts: Readonly<Record<string, readonly string[]>> = {
   ],
   'history[]': ['outage.atLeast'],
   failedAttempt: ['reason', 'message'],
-  outage: ['cause', 'startTime', 'endTime', 'atLeast'],
+  outage: ['cause', 'startTime', 'endTime', 'atLeast', 'maxSeconds'],
   'preserved[]': ['node', 'path', 'bytes'],
   'heldUnits[]': ['name'],
   'drainedNodes[]': ['name'],

@@ -55,13 +55,11 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   assert.equal(group.status.transition, undefined);
   assert.match(reported(group), /Failover: b is primary.*no heartbeat has been seen yet/);
   await bots.minutes(1);
-  // The simulated source is read every 10 s.
-  assertLasted(group, 12, 22);
+  assertLasted(group, 11, 14);
   assert.match(reported(group), /The programs were down for \d\d s, until their first heartbeat/);
   const { lastTransition, outage } = group.status;
   assert.ok(lastTransition);
-  const { writesSeen: _writes, groupSeen: _group, ...watched } = outage ?? assert.fail();
-  assert.deepEqual(lastTransition.outage, watched);
+  assert.deepEqual(lastTransition.outage, outage);
   assert.deepEqual(
     describeChange(lastTransition).timeline.map(({ name }) => name),
     ['detected', 'promoted', 'programs started', 'first heartbeat'],
@@ -295,7 +293,7 @@ for (const [kind, loadMs, expected] of [
     4_000,
     /has passed.*The programs were down for [\d.]+ s and [\d.]+ s, until their first heartbeat/,
   ],
-  ['kill-programs', 40_000, /has passed.*The programs have written no heartbeat since.*down for 4\d s/s],
+  ['kill-programs', 42_000, /has passed.*The programs have written no heartbeat since.*down for 4\d s/s],
 ] as const)
   test(`a ${kind} drill reports the programs' downtime`, async () => {
     const bots = new SimBots(
