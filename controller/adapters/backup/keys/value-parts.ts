@@ -78,8 +78,8 @@ async function* stringParts(entry: Entry, draft: Buffer, values: ValueReader): A
 }
 
 /**
- * No command writes a consumer group exactly: XCLAIM cannot add a pending entry that was trimmed. So one RESTORE creates
- * the stream with its groups but without entries. XADD then adds those, and XSETID sets the counters.
+ * No command writes a consumer group exactly: XCLAIM cannot add a pending entry that was trimmed. So one RESTORE
+ * creates the stream with its groups but without entries. XADD then adds those, and XSETID sets the counters.
  */
 async function* streamParts(entry: Entry, draft: Buffer, values: ValueReader): AsyncGenerator<Part> {
   const revision = streamTypes.indexOf(entry.type) + 1;

@@ -18,8 +18,8 @@ export interface Limits {
 const commandBytes = 128;
 /** The limit for one RESTORE. It stalls the primary for about 0.5 s. */
 const maxWholeBytes = 4 * maxKeyBytes;
-/** An element is held four times while it is written. Half of the memory is left to a controller in the same pod. */
-const memoryPerElementByte = 8;
+/** Writing an element takes up to six times its size. Half of the memory is left to a controller in the same pod. */
+const memoryPerElementByte = 12;
 
 /** A stream is split only if it must be, since it takes a command for each entry. */
 const isWorthSplitting = (entry: Entry): boolean =>

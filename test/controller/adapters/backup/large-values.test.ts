@@ -122,6 +122,6 @@ test('a value that cannot be split within the memory limit is refused before any
   await stage.backUp();
   await a.call('FLUSHALL');
   t.mock.method(process, 'constrainedMemory', () => 256 * megabyte);
-  await assert.rejects(stage.restore(), /hash has .* needs a memory limit of 264 MB.*\nNothing was changed/);
+  await assert.rejects(stage.restore(), /hash has .* needs a memory limit of 396 MB.*\nNothing was changed/);
   assert.equal(await a.keys(), 0);
 });
