@@ -6,7 +6,7 @@ reasons:
     repaired:
       see: each standby's reason
   ReplicaLagging:
-    meaning: At least one replica is not in sync.
+    meaning: A replica is connected, but not in sync.
     remedy: Wait. If it lasts, check that replica's network, load and log.
     repaired:
       partly: reconnects a link that stalled in a partition

@@ -53,9 +53,9 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
   },
   ReplicaInSync: {
     summary: (findings, group) => {
-      const areDrained = findings.every(({ subject: name = '' }) => nodeOf(group, name).isDrained);
-      const reason = findings.length < group.nodes.length - 1 ? Reason.ReplicaLagging : Reason.NoReplica;
-      return { ...mergeFindings(findings), reason: areDrained ? Reason.NodeDrained : reason };
+      const fault = findings.find(({ subject: name = '' }) => !nodeOf(group, name).isDrained);
+      const reason = findings.length < group.nodes.length - 1 ? fault?.reason : fault && Reason.NoReplica;
+      return { ...mergeFindings(findings), reason: reason ?? Reason.NodeDrained };
     },
     otherwise: ({ primary }) => {
       if (primary === undefined) return unknown(Reason.NoPrimaryKnown, 'No primary is known.');

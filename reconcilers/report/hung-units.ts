@@ -5,7 +5,7 @@
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
-import { conditionOf, isTrue } from '../facts/condition-of.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnreadable, sourceHash } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
@@ -13,7 +13,7 @@ import { recoveredMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
-import type { Found } from '../findings/reported.ts';
+import { type Found, isSameFinding } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
@@ -125,16 +125,18 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
 /** Reports hung programs that were restarted or moved, until a new heartbeat shows that it helped. */
 function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
-  // If ProgramsAlive was True, the program had recovered. A new controller has merely not seen its heartbeat yet.
-  const wasAlive = isTrue(status, 'ProgramsAlive');
+  // A program without the finding had recovered. A new controller has merely not seen its heartbeat yet.
+  const wasHung = (subject: string): boolean =>
+    status.findings?.some((one) => isSameFinding(one, { reason: Reason.ProgramHung, subject })) === true;
   const restartedUnits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
       lastStep !== undefined &&
       restarts > 0 &&
+      wasHung(name) &&
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < instantOf(wall, lastStep),
   );
-  return (wasAlive ? [] : restartedUnits).map(({ name }) =>
+  return restartedUnits.map(({ name }) =>
     worded({
       reason: Reason.ProgramHung,
       subject: name,

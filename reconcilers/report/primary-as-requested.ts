@@ -129,12 +129,14 @@ export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Findin
   const how =
     leftFaultAdvice(group, wanted) ??
     (spec.paused ? say`It does not move back while the group is paused.` : failbackAdvice);
-  if (status.lastTransition?.cause === Reason.Restored)
+  // A change stays open while its new primary is on trial, and `lastTransition` is then the one before it.
+  const arrival = status.transition?.to === current ? status.transition : status.lastTransition;
+  if (arrival?.cause === Reason.Restored)
     return worded(
       { reason: Reason.Restored, fact: `${current ?? 'No node'} is primary after a restore.` },
       how,
     );
-  const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
+  const since = arrival?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return worded({ reason: Reason.FailedOver, fact: `${current ?? 'No node'} is primary ${since}.` }, how);
 }
 

@@ -249,3 +249,20 @@ test('a crash that systemd restarts is notified at once, and at most every ten m
   assert.deepEqual(await titlesAfterRestart(), []);
   assert.equal((await titlesAfterRestart()).length, 1);
 });
+
+test('a new controller does not call a recovered program hung because another one has no heartbeat', async () => {
+  const story = new SimBots();
+  const [bot, other] = [story.bots[first], story.bots[second]];
+  assert.ok(bot && other);
+  other.writes = false;
+  await story.minutes(6);
+  const hungUntil = story.group.world.now + 150_000;
+  bot.hangs = (now) => now < hungUntil;
+  await story.minutes(6);
+  assert.deepEqual(story.reported, [restart]);
+  const reasons = () => story.group.status.findings?.map(({ reason, subject }) => `${reason}/${subject}`);
+  assert.deepEqual(reasons(), [`HeartbeatUnreadable/${second}`]);
+  story.group.restart();
+  await story.group.pass();
+  assert.ok(!reasons()?.includes(`ProgramHung/${first}`));
+});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Status } from '../../../crd/status.ts';
+import type { Status, Transition } from '../../../crd/status.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import type { ConditionType, Finding } from '../../../reconcilers/reasons.ts';
@@ -112,7 +112,19 @@ const cases: readonly (readonly [ConditionType, string, Pass, string])[] = [
     'ReplicaInSync',
     'ct101 is not, and ct102 is',
     { nodes: { ct101: linkDown, ct102: {} } },
-    'False ReplicaLagging',
+    'False CandidateLinkDown',
+  ],
+  [
+    'ReplicaInSync',
+    'ct101 is unreachable, and ct102 is in sync',
+    { nodes: { ct101: unreachableFor(60), ct102: {} } },
+    'False CandidateUnreachable',
+  ],
+  [
+    'Ready',
+    'ct101 is unreachable, and ct102 is in sync',
+    { nodes: { ct101: unreachableFor(60), ct102: {} } },
+    'False CandidateUnreachable',
   ],
   ['ReplicaInSync', 'ct100 does not answer', { nodes: { ct100: crashed } }, 'Unknown PrimaryNotAnswering'],
   ['UnitsPlaced', 'they run beside ct100', {}, 'True Placed'],
@@ -200,4 +212,24 @@ test('a failback that would be refused is not offered before what a person has t
     message(full) ?? '',
     /not be primary again yet\.\nThe last snapshot on ct101 failed\..*\nOnce it can, run: \S+ failback/,
   );
+});
+
+test('a primary that is not the requested one is explained by the open change, not by the one before', () => {
+  const route = { from: 'ct101', to: 'ct100', epoch: 3, startTime: ago(90), completionTime: ago(80) };
+  const fact = (last: Pick<Transition, 'kind' | 'cause'>, open: Partial<Transition>) => {
+    const status = {
+      ...openSwitchover(open),
+      currentPrimary: 'ct101',
+      lastTransition: { ...route, ...last },
+    };
+    const { findings } = conditions({ status, nodes: handedOver });
+    return findings.find(({ condition }) => condition === 'PrimaryAsRequested')?.fact;
+  };
+  const [restore, failover] = [
+    { kind: 'Adoption', cause: 'Restored' },
+    { kind: 'Failover', cause: 'PrimaryProcessDead' },
+  ] as const;
+  assert.equal(fact(restore, { cause: 'NodeDrained' }), 'ct101 is primary instead of ct100.');
+  assert.equal(fact(failover, { cause: 'NodeStopping' }), 'ct101 is primary instead of ct100.');
+  assert.equal(fact(restore, failover), 'ct101 is primary after a failover.');
 });
