@@ -1,5 +1,9 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import type { NodeStatus, Status } from '../../../crd/status.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
 
@@ -9,24 +13,44 @@ export type MoveKind = 'switchover' | 'failover';
 export const moveKind = ({ decision }: GroupView): MoveKind =>
   decision.verdict.analysis?.verdict === 'alive' ? 'switchover' : 'failover';
 
+const hasPrograms = ({ units }: FailoverGroupSpec): boolean => units.some(({ name }) => !isAddressUnit(name));
+const reconnectCost = (to: string): string => `Clients have to reconnect, to ${to}.`;
+
 /** Says what it costs to make `to` the primary now, a sentence or two for each cost. */
 export function moveCosts(view: GroupView, to: string): string[] {
+  const { spec } = view.situation;
   const from = view.decision.verdict.current ?? 'the old primary';
-  const hasPrograms = view.situation.spec.units.some(({ name }) => !isAddressUnit(name));
-  const clients = `Clients have to reconnect, to ${to}.`;
-  if (moveKind(view) === 'switchover')
-    return [
-      `Writes pause until ${to} has caught up with ${from}, so none is lost.`,
-      ...(hasPrograms
-        ? [`The programs stop on ${from}, and are down until they have started on ${to}.`]
-        : []),
-      clients,
-    ];
+  if (moveKind(view) === 'failover') return failoverCosts(spec, from, to, knownGap(view, to));
+  return [
+    `Writes pause until ${to} has caught up with ${from}, so none is lost.`,
+    ...(hasPrograms(spec)
+      ? [`The programs stop on ${from}, and are down until they have started on ${to}.`]
+      : []),
+    reconnectCost(to),
+  ];
+}
+
+/** Like `moveCosts`, for a command that has no probe. undefined unless status shows that the move is a failover. */
+export function recordedFailoverCosts(
+  spec: FailoverGroupSpec,
+  status: Status,
+  to: string,
+): string[] | undefined {
+  const { currentPrimary: from, nodes = [] } = status;
+  const available = conditionOf(status, 'PrimaryAvailable');
+  // A primary that cannot save still hands over its data.
+  const isDown = available?.status === 'False' && available.reason !== Reason.PrimaryDiskFailing;
+  if (from === undefined || from === to || !isDown) return undefined;
+  const recorded = nodes.find(({ name }) => name === to);
+  return failoverCosts(spec, from, to, recordedGap(from, to, recorded));
+}
+
+function failoverCosts(spec: FailoverGroupSpec, from: string, to: string, gap: readonly string[]): string[] {
   return [
     `This is a failover, because ${from} is not working as the primary. Any writes that ${from} accepted and ${to} has not received will be lost.`,
-    ...knownGap(view, to),
-    ...(hasPrograms ? [`The programs start on ${to}.`] : []),
-    clients,
+    ...gap,
+    ...(hasPrograms(spec) ? [`The programs start on ${to}.`] : []),
+    reconnectCost(to),
   ];
 }
 
@@ -39,5 +63,8 @@ function knownGap({ situation, decision }: GroupView, to: string): string[] {
   const isComparable = lastSeen !== undefined && lastSeen.replicationId === replica?.replicationId;
   const bytes = isComparable ? lastSeen.offset - replica.offset : 0;
   if (bytes > 0) return [`${to} lacks at least ${formatBytes(bytes)} of the replication stream of ${from}.`];
-  return recorded?.inSync === true ? [] : [`${to} was not in sync when ${from} was last seen.`];
+  return recordedGap(from, to, recorded);
 }
+
+const recordedGap = (from: string, to: string, recorded: NodeStatus | undefined): string[] =>
+  recorded?.inSync === true ? [] : [`${to} was not in sync when ${from} was last seen.`];

@@ -8,6 +8,12 @@ import { formatTime } from '../../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { GroupDocument } from '../../../serve/render/group-view.ts';
+import {
+  type MoveKind,
+  moveCosts,
+  moveKind,
+  recordedFailoverCosts,
+} from '../../../serve/render/move-cost.ts';
 import { followStatus, type Unfinished } from '../../operations/follow-status.ts';
 import {
   isPrimaryAlready,
@@ -25,6 +31,7 @@ import { type CommandOutcome, done, failed, refused, timedOut } from '../outcome
 import type { ForceFlag, TimeoutFlags } from '../program-frame.ts';
 import { warnOfSyncAndEdit } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
+import { declinedFailover, type YesFlag } from './confirm-failover.ts';
 
 /** What is known about a change of primary before it is requested. */
 interface CheckedMove {
@@ -34,6 +41,8 @@ interface CheckedMove {
   /** True if the target is already the primary. */
   readonly isThere: boolean;
   readonly refusal: RequestRefusal | undefined;
+  /** Set if the primary is down, so that the move is a failover. */
+  readonly failoverCosts: readonly string[] | undefined;
 }
 
 /** Predicts from a fresh probe whether a switchover would be refused. If the controller sees more nodes, it decides. */
@@ -47,7 +56,9 @@ export async function checkMove(access: GroupAccess, to: string, isForced = fals
     const isThere = isPrimaryAlready(view, to);
     const why = whyRefused(view, request);
     const refusal = isForced && unreadyReasons.includes(why?.reason) ? undefined : why;
-    return { recorded, from, request, isThere, refusal };
+    const failoverCosts =
+      from !== undefined && from !== to && moveKind(view) === 'failover' ? moveCosts(view, to) : undefined;
+    return { recorded, from, request, isThere, refusal, failoverCosts };
   } catch (error) {
     if (access.isRemote === true && error instanceof UnderstudyError) return checkByStatus(access, to);
     throw error;
@@ -64,6 +75,7 @@ async function checkByStatus(access: GroupAccess, to: string): Promise<CheckedMo
     request: moveRequest(recorded, to, from),
     isThere: isRunning && from === to && transition === undefined && isTrue(recorded, 'PrimaryAvailable'),
     refusal: whyInactive(access, isRunning),
+    failoverCosts: recordedFailoverCosts(access.group.spec, recorded, to),
   };
 }
 
@@ -72,7 +84,7 @@ export async function movePrimary(
   terminal: Terminal,
   access: GroupAccess,
   move: CheckedMove,
-  flags: TimeoutFlags & ForceFlag,
+  flags: TimeoutFlags & ForceFlag & YesFlag,
 ): Promise<CommandOutcome> {
   const { to } = move.request;
   const { refusal } = move;
@@ -80,6 +92,8 @@ export async function movePrimary(
     const text = `Refused, nothing changed: ${refusal.reason}.\n${refusal.message}`;
     return refused(text, { to, ...refusal });
   }
+  const declined = await declinedFailover(terminal, to, move.failoverCosts, flags);
+  if (declined !== undefined) return declined;
   return warnOfSyncAndEdit(terminal, access, { primary: to }, () => {
     const progress = new LiveProgress(terminal);
     return submitAndFollow(progress, access, move, flags).finally(() => progress.end());
@@ -89,12 +103,13 @@ export async function movePrimary(
 async function submitAndFollow(
   progress: LiveProgress,
   access: GroupAccess,
-  { recorded, from, request }: CheckedMove,
+  { recorded, from, request, failoverCosts }: CheckedMove,
   { timeout, force }: TimeoutFlags & ForceFlag,
 ): Promise<CommandOutcome> {
   const { to } = request;
   const isNew = await submitMove(access, request);
-  let message = `the controller has not started the switchover to ${to} yet`;
+  const kind = failoverCosts === undefined ? 'switchover' : 'failover';
+  let message = `the controller has not started the ${kind} to ${to} yet`;
   const following = followStatus(access, timeout - progress.seconds, (status): MoveVerdict | undefined => {
     const wait = force === true ? undefined : longWindowWait(status, access.group.spec, timeout);
     if (wait !== undefined) return { kind: 'refused', reason: Reason.WaitingForWindow, message: wait };
@@ -108,7 +123,7 @@ async function submitAndFollow(
   const verdict = await following;
   const { seconds } = progress;
   if (verdict === 'timeout' || verdict === 'interrupted')
-    return unfinishedOutcome(access, from, verdict, { to, seconds, message });
+    return unfinishedOutcome(access, { kind, from }, verdict, { to, seconds, message });
   return finalOutcome(access, { from, to, recorded }, seconds, verdict);
 }
 
@@ -117,7 +132,7 @@ const withFullStop = (step: string): string => (/\.$| run(?: there)?: /.test(ste
 
 async function unfinishedOutcome(
   access: GroupAccess,
-  from: string | undefined,
+  { kind, from }: { readonly kind: MoveKind; readonly from: string | undefined },
   outcome: Unfinished,
   lastState: { readonly to: string; readonly seconds: number; readonly message: string },
 ): Promise<CommandOutcome> {
@@ -128,7 +143,7 @@ async function unfinishedOutcome(
       ? 'continues without this command'
       : `is not complete after ${seconds.toFixed(1)} s`;
   const text = [
-    `The switchover to ${to} ${state}. Last step: ${withFullStop(message)}`,
+    `The ${kind} to ${to} ${state}. Last step: ${withFullStop(message)}`,
     ...(specPrimary === to ? [] : [`Another edit or a sync has set spec.primary to ${specPrimary} since.`]),
     ...((await access.isControllerRunning())
       ? []

@@ -1,26 +1,41 @@
 import { failbackAnnotation } from '../../../../crd/annotations.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
+import { recordedFailoverCosts } from '../../../serve/render/move-cost.ts';
 import { moveRequest, submitMove } from '../../operations/move-request.ts';
 import { checkNode } from '../check-node.ts';
 import { type CommandOutcome, done } from '../outcome.ts';
 import { type ForceFlag, shouldWait, type WaitFlags } from '../program-frame.ts';
 import { requestedOutcome, warnOfSyncAndEdit } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
+import { declinedFailover, type YesFlag } from './confirm-failover.ts';
 import { checkMove, movePrimary } from './move-primary.ts';
 
-/** Makes a node the primary without losing a write. */
+type MoveFlags = WaitFlags & ForceFlag & YesFlag;
+
+/** Makes a node the primary. That loses no write, unless the primary is down. */
 export async function switchoverCommand(
   terminal: Terminal,
   access: GroupAccess,
   node: string,
-  options: WaitFlags & ForceFlag,
+  options: MoveFlags,
 ): Promise<CommandOutcome> {
   checkNode(access.group, node);
   const edit = (apply: typeof submit): Promise<CommandOutcome> =>
     warnOfSyncAndEdit(terminal, access, { primary: node }, () => apply(access, node));
-  if (!shouldWait(options)) return edit(submit);
+  if (!shouldWait(options)) return (await declinedByStatus(terminal, access, node, options)) ?? edit(submit);
   const move = await checkMove(access, node, options.force);
   return move.isThere ? edit(keepPrimary) : movePrimary(terminal, access, move, options);
+}
+
+/** A command that does not wait makes no probe, so status has to show whether the move is a failover. */
+async function declinedByStatus(
+  terminal: Terminal,
+  access: GroupAccess,
+  to: string,
+  options: YesFlag,
+): Promise<CommandOutcome | undefined> {
+  const { status } = await access.record();
+  return declinedFailover(terminal, to, recordedFailoverCosts(access.group.spec, status, to), options);
 }
 
 async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
@@ -42,20 +57,22 @@ async function keepPrimary(access: GroupAccess, node: string): Promise<CommandOu
 export async function failbackCommand(
   terminal: Terminal,
   access: GroupAccess,
-  options: WaitFlags & ForceFlag,
+  options: MoveFlags,
 ): Promise<CommandOutcome> {
+  const to = access.group.spec.primary;
   if (!shouldWait(options)) {
+    const declined = await declinedByStatus(terminal, access, to, options);
+    if (declined !== undefined) return declined;
     const { epoch = 0 } = (await access.record()).status;
     await access.request(failbackAnnotation, () => String(epoch));
     return requestedOutcome(access, { kind: 'failback' });
   }
-  const to = access.group.spec.primary;
   const move = await checkMove(access, to, options.force);
   if (move.isThere) {
     const text = `Nothing to do: ${to} is already primary, as spec.primary says.`;
     return done(text, { outcome: 'alreadyThere', to });
   }
-  if (move.request.failbackEpoch === undefined && move.from !== to)
+  if (move.request.failbackEpoch === undefined && move.from !== to && move.failoverCosts === undefined)
     terminal.err(
       `This is a switchover, not a failback: ${to} has not been primary since spec.primary was set to it.\n`,
     );
