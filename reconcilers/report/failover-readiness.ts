@@ -29,7 +29,13 @@ import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidat
 import { type Failover, policyGuards, temporaryGuards } from '../primary/guards.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { doesNotListen, ipConflict, outdatedAddress } from './address-findings.ts';
-import { controllerOnStandby, lostStandby, missingFencing, type Place } from './fencing-readiness.ts';
+import {
+  controllerOnStandby,
+  delaysPrograms,
+  lostStandby,
+  missingFencing,
+  type Place,
+} from './fencing-readiness.ts';
 import { afterReconnect, loginFindings } from './login-findings.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
@@ -130,14 +136,17 @@ const unreachableHost: Check<Place> = ({ group, node }) => {
 };
 
 /** The host answers, but cannot be used: an unknown host key, a refused login, no sudo. */
-const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
+const unusableHost: Check<Place & Failover> = ({ group, node, from }) => {
+  const { name, host } = node;
   if (host.state !== 'unusable') return undefined;
   const remedy =
     host.refusesKey === true ? 'To set the login up again' : 'To install the present version there';
   const isByInstall = host.refusesKey === true || host.isOutdated === true;
+  const isWaitedFor = name !== from?.name && delaysPrograms(group, node);
   return worded({
     reason: Reason.HostUnusable,
     fact: `${name}'s host cannot be used.`,
+    why: isWaitedFor ? 'After a failover the programs would wait for it.' : undefined,
     step: isByInstall ? say`${remedy}, run: ${installNode(group, name)}` : undefined,
     // The detail may end with a command, so nothing may follow it.
     more: `The reason: ${host.detail}`,

@@ -181,8 +181,7 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
  */
 export const lostStandby: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
-  if (data !== undefined || !needsStopProof(group.spec) || proofOfStop(node, group) !== undefined)
-    return undefined;
+  if (data !== undefined || !delaysPrograms(group, node)) return undefined;
   return worded({
     reason: Reason.FencingMissing,
     fact: `After a failover the programs would wait, because nothing proves that they have stopped on ${name}.`,
@@ -216,3 +215,7 @@ export const controllerOnStandby: Check<Place> = ({ group, node }) => {
   const step = 'Run the controller on a third machine, or one on each node with a database.';
   return worded({ reason: Reason.ControllerBesideStandby, fact, why, step });
 };
+
+/** Whether the programs would wait for this standby after a failover, since nothing proves that they have stopped there. */
+export const delaysPrograms = (group: GroupFacts, node: NodeFacts): boolean =>
+  needsStopProof(group.spec) && proofOfStop(node, group) === undefined;

@@ -8,6 +8,7 @@ import { withoutWording, worded } from '../facts/wording.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { criticalGraceMs, type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
+import { delaysPrograms } from './fencing-readiness.ts';
 
 /** Every new standby passes through these. */
 const stagesOfJoining: readonly Reason[] = [
@@ -33,9 +34,27 @@ export function withRoutineSteps(pass: Pass, found: readonly Found[]): Found[] {
   return found.flatMap((one): Found[] => {
     const node = nodeOf(group, one.subject ?? '');
     if (one.reason === Reason.SplitBrain) return node.data?.keys === 0 && isJoining(pass, node) ? [] : [one];
-    if (!isRoutine(pass, node, one)) return [one];
-    return [{ ...(one.reason === Reason.PreserveImpossible ? awaitingHost(one) : one), severity: 'info' }];
+    const own = isBesideFailover(pass, one) ? { ...one, condition: undefined } : one;
+    if (!isRoutine(pass, node, own)) return [own];
+    return [{ ...(own.reason === Reason.PreserveImpossible ? awaitingHost(own) : own), severity: 'info' }];
   });
+}
+
+/** These hold up a failover or the clients' address, whichever node takes over. */
+const hindersAnyFailover: readonly Reason[] = [Reason.OtherFailoverAgent, Reason.AddressTaken];
+
+/** Whether an obstacle concerns only a new node, which a failover would neither choose nor wait for. */
+function isBesideFailover(pass: Pass, { reason, subject = '', condition }: Found): boolean {
+  const { group, verdict } = pass;
+  if (condition !== 'FailoverReady' || hindersAnyFailover.includes(reason)) return false;
+  const node = nodeOf(group, subject.split('/')[0] ?? '');
+  const hasOtherStandby = group.nodes.some(({ inSyncWith }) => inSyncWith === verdict.current);
+  return (
+    hasOtherStandby &&
+    isNewStandby(pass, node) &&
+    node.inSyncWith === undefined &&
+    !delaysPrograms(group, node)
+  );
 }
 
 /** The way to give data up would stay among the events, long after the host has answered. */
@@ -50,7 +69,7 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
   const { group, primary } = pass;
   const { reason, condition } = found;
   if (reason === Reason.LoginWrong)
-    return getsLogin(pass, node) && isFresh(group, found, 'FailoverReady', criticalGraceMs);
+    return getsLogin(pass, node) && isFresh(group, found, condition ?? 'ReplicaInSync', criticalGraceMs);
   if (stagesOfJoining.includes(reason)) return isJoining(pass, node);
   if (needHost.includes(reason))
     return group.now - (node.memory.hostMissingSince ?? Number.NEGATIVE_INFINITY) < startUpMs;
@@ -85,13 +104,14 @@ const awaitsWatchdog = ({ spec }: GroupFacts, node: NodeFacts): boolean =>
   node.host.isUnsupported !== true;
 
 /** Whether the node has never been in sync, and has just been pointed at the primary or is in this pass. */
-function isJoining({ group, verdict, plan }: Pass, { name, follows, recorded }: NodeFacts): boolean {
+function isNewStandby({ group, verdict, plan }: Pass, { name, follows, recorded }: NodeFacts): boolean {
   if (recorded?.inSync !== undefined || group.status.lastTransition?.from === name) return false;
   const isRepointed = plan.actions.some((action) => action.kind === 'repoint' && action.node === name);
-  return (
-    (isRepointed || follows === verdict.current) && !hasFailedFor(group, 'ReplicaInSync', criticalGraceMs)
-  );
+  return isRepointed || follows === verdict.current;
 }
+
+const isJoining = (pass: Pass, node: NodeFacts): boolean =>
+  isNewStandby(pass, node) && !hasFailedFor(pass.group, 'ReplicaInSync', criticalGraceMs);
 
 const getsLogin = ({ plan }: Pass, { name }: NodeFacts): boolean =>
   plan.actions.some(

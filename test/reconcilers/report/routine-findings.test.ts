@@ -125,3 +125,24 @@ test('a watchdog that does not start is a warning after 10 s', () => {
     severityOf('FencingMissing', { nodes, status: { ...first, ...failing('FailoverReady', seconds) } });
   assert.deepEqual([after(9), after(10)], ['info', 'warning']);
 });
+
+test('a third node that is still joining puts no failover at risk, unless the programs would wait for it', () => {
+  const redis = replicaOf('ct100', { ...empty, link: 'down', replicationLogin: 'wrong' });
+  const atRisk = (nodes: NonNullable<GroupOptions['nodes']>) => {
+    const findings = findingsOf({ nodes });
+    assert.ok(findings.some(({ reason }) => reason === 'LoginWrong'));
+    return findings.some(({ condition }) => condition === 'FailoverReady');
+  };
+  const joining = { redis, recorded: isNew };
+  assert.equal(atRisk({ ct102: joining }), false);
+  assert.equal(atRisk({ ct102: { redis } }), true);
+  assert.equal(atRisk({ ct101: joining }), true);
+  assert.equal(atRisk({ ct102: { ...joining, redis: { ...redis, otherAgent: true } } }), true);
+  assert.equal(atRisk({ ct102: { ...joining, host: { state: 'unusable', detail: 'Unknown key.' } } }), true);
+});
+
+test('an unusable host of a standby says why a failover is at risk', () => {
+  const nodes = { ct102: { host: { state: 'unusable', detail: 'Unknown key.' }, recorded: isNew } } as const;
+  const finding = findingsOf({ nodes }).find(({ reason }) => reason === 'HostUnusable');
+  assert.equal(finding?.why, 'After a failover the programs would wait for it.');
+});
