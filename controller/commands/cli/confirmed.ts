@@ -10,7 +10,7 @@ export async function confirmed(terminal: Terminal, what: string, action: string
 
 /** Prints `what` and the prompt, and returns the line that the user types, in lower case. */
 export async function answerTo(terminal: Terminal, what: string, prompt: string): Promise<string> {
-  terminal.err(`${what}\n`);
+  if (what !== '') terminal.err(`${what}\n`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   return (await whileOpen(lines, () => lines.question(prompt))).trim().toLowerCase();
 }

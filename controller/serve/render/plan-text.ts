@@ -1,3 +1,4 @@
+import type { Action } from '../../../reconcilers/action.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
@@ -47,6 +48,22 @@ export function planText(view: GroupView, page: Page, postponed: readonly number
     ...[...aofWarning(view), ...whyNothingHappens(view)].flatMap((text) => ['', ...wrap(text, page.columns)]),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** These actions only set a Redis up for the group, as the summary of `setup` has said. */
+const setUpKinds: readonly Action['kind'][] = ['record', 'admitReplicas', 'setGuard', 'applyConfig'];
+
+/** True if `planText` would show no other action, and no cost, obstacle or warning. */
+export function isRoutinePlan(view: GroupView): boolean {
+  const group = derive(view.situation);
+  const remarks = [
+    obstaclesOf(view.decision),
+    pendingEditCosts(group),
+    withheldSettings(group),
+    aofWarning(view),
+    whyNothingHappens(view),
+  ];
+  return remarks.flat().length === 0 && view.decision.actions.every(({ kind }) => setUpKinds.includes(kind));
 }
 
 const whyPostponed = ({ situation }: GroupView): Advice =>

@@ -78,7 +78,7 @@ before(async () => {
 after(() => lab.clean());
 
 test('a dry run lists the changes and the fingerprints', async () => {
-  const listed = await exits(0, 'understudy setup alpha beta --dry-run');
+  const listed = await exits(0, 'understudy setup alpha beta --dry-run --verbose');
   assert.match(
     listed,
     /ssh: \{host: 10\.92\.3\.27, port: 2222, user: understudy\}.*unit: valkey-server\.service/s,
@@ -91,7 +91,7 @@ test('a dry run lists the changes and the fingerprints', async () => {
 });
 
 test('a new group gets the fast timings on a LAN, and keeps the defaults on a distant link', async (context) => {
-  const dryRun = () => exits(0, 'understudy setup alpha beta --dry-run');
+  const dryRun = () => exits(0, 'understudy setup alpha beta --dry-run --verbose');
   assert.match(await dryRun(), /gets the fast timings for a LAN.*leaseSeconds: 5/s);
   context.after(() => lab.bringTogether());
   await lab.putApart(nodes, 60);
@@ -134,7 +134,7 @@ test('Sentinels beside Redis are no second Redis, no program and no client of a 
     async () => (await valkey('ct100', 'CLIENT LIST')).match(/name=sentinel-/g)?.length === 6,
     { everyMs: 200 },
   );
-  const listed = await exits(0, 'understudy setup alpha beta --paused --dry-run');
+  const listed = await exits(0, 'understudy setup alpha beta --paused --dry-run --verbose');
   assert.match(listed, /watcher\.service runs on beta\.\s+Leave\s+it\s+running/);
   assert.doesNotMatch(listed, /If\s+it\s+moves|name: watcher|other\s+machines\s+use/);
   assert.match(
@@ -159,7 +159,7 @@ test('a setup that failed halfway continues, and restarts nothing', async () => 
   await on('ct101', 'mv /root/visudo /usr/sbin');
   assert.match(
     await exits(0, answering('yes', 'understudy setup alpha beta')),
-    /yes to make these changes.*yes to resume the group.*is protected, and alpha is primary/s,
+    /yes to make these changes.*is protected, and alpha is primary/s,
   );
   for (const node of nodes) {
     assert.equal(await on(node, 'systemctl show -P Restart valkey-server'), 'no');

@@ -38,7 +38,7 @@ before(async () => {
 after(() => lab.clean());
 
 test('--unit lists a program of a new group, and names the group after it', async () => {
-  const plan = await understudy('setup ct100 ct101 --unit quantshift-equity --dry-run');
+  const plan = await understudy('setup ct100 ct101 --unit quantshift-equity --dry-run --verbose');
   assert.match(plan, /name: quantshift\}.*- \{name: quantshift-equity\.service\}/s);
   assert.match(plan, /quantshift-crypto\.service is failing or still starting on ct100/);
 });

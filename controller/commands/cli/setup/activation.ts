@@ -10,7 +10,7 @@ import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { GroupView } from '../../../serve/render/group-view.ts';
-import { planText } from '../../../serve/render/plan-text.ts';
+import { isRoutinePlan, planText } from '../../../serve/render/plan-text.ts';
 import { usingGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { probeBeforeChange } from '../../operations/probe.ts';
@@ -74,9 +74,11 @@ function runFinalChecks(
 ): Promise<CommandOutcome> {
   return usingGroup(choice, async (access) => {
     const { group, commandOptions } = access;
-    terminal.out('\nFinal checks:\n');
+    terminal.out('Running the final checks.\n');
     const { result } = await diagnose(terminal, access);
-    terminal.out(`${doctorText(group.metadata.name, result, terminal)}\n`);
+    const shown = flags.verbose === true ? result : { ...result, notes: [], acknowledged: [] };
+    if (flags.verbose === true || result.ailments.length > 0)
+      terminal.out(doctorText(group.metadata.name, shown, terminal));
     if (outcome.code !== ExitCode.done || group.spec.paused) return outcome;
     return offerFenceDrills(outcome, {
       spec: group.spec,
@@ -99,6 +101,8 @@ const installedFields = ({ spec }: FailoverGroup): unknown[] => [
 const startSeconds = 60;
 const probeAttempts = 5;
 const readySeconds = 90;
+/** An obstacle is shown only after this long (ms): until then it may be one that this setup has just removed. */
+const quietMs = 10_000;
 
 async function awaitController(access: GroupAccess): Promise<void> {
   const deadline = performance.now() + startSeconds * 1_000;
@@ -128,24 +132,30 @@ async function completeProbe(access: GroupAccess): Promise<GroupView> {
   }
 }
 
-/** Shows the plan and resumes the group. Returns the outcome if it stays paused. */
+/** Resumes the group, and first shows a plan that is not routine. Returns the outcome if it stays paused. */
 async function resumeAfterPlan(
   { terminal, flags }: Session,
   access: GroupAccess,
 ): Promise<CommandOutcome | undefined> {
-  const view = asResumed(await completeProbe(access));
-  const situation = { ...view.situation, spec: { ...view.situation.spec, paused: false } };
-  terminal.out(`\n${planText({ ...view, situation }, terminal)}\n`);
+  const probed = asResumed(await completeProbe(access));
+  const view = {
+    ...probed,
+    situation: { ...probed.situation, spec: { ...probed.situation.spec, paused: false } },
+  };
+  const unreachable = unreachableIn(view);
+  // The operator has already agreed to a routine plan, as a line of the summary.
+  const isShown = flags.verbose === true || unreachable.length > 0 || !isRoutinePlan(view);
+  if (isShown) terminal.out(`\n${planText(view, terminal)}\n`);
   const stayPaused = (why: string): CommandOutcome => {
     const message = `The group is installed but stays paused, because ${why}. Repeat the setup, or carry out the plan as it is: ${operatorCommand(access, 'resume')}`;
     return refused(message, { outcome: 'paused', message });
   };
-  const unreachable = unreachableIn(view);
   if (unreachable.length > 0)
     return stayPaused(`the plan is incomplete: Redis or SSH is unreachable on ${unreachable.join(', ')}`);
   if (view.decision.actions.some((action) => hasTrait(action, 'disruptive')))
     return stayPaused('this plan stops a program or moves the primary');
   if (
+    isShown &&
     flags.yes !== true &&
     !(await confirmed(terminal, 'The controller will carry out this plan.', 'resume the group'))
   )
@@ -169,12 +179,14 @@ async function awaitFailoverReady(
   terminal.err(
     `Waiting up to ${readySeconds} s until a failover would succeed. Ctrl-C ends only the wait.\n`,
   );
+  const showFrom = performance.now() + quietMs;
   const shownReasons = new Set<string>();
   const isDone = await untilTrue(access, readySeconds, (status) => {
     const unmet = status.conditions?.find(
       (one) => ['Ready', 'FailoverReady'].includes(one.type) && one.status !== 'True',
     );
-    if (unmet !== undefined && !isTrue(status, 'Paused') && !shownReasons.has(unmet.reason)) {
+    const isDue = performance.now() >= showFrom;
+    if (unmet !== undefined && isDue && !isTrue(status, 'Paused') && !shownReasons.has(unmet.reason)) {
       shownReasons.add(unmet.reason);
       terminal.err(`      ${unmet.message}\n`);
     }

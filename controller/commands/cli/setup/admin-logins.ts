@@ -144,18 +144,21 @@ export async function knownLogin(
   return failure === undefined ? login : lastLine(failure).replace(/\.$/, '');
 }
 
+/** Does not ask if the run can only list its changes: it sends the hosts no secret, unless --password-from gives one. */
+export function asksAboutKeys({ terminal, flags }: Session): boolean {
+  const onlyLists = flags.dryRun === true || !terminal.isInteractive;
+  return flags.yes !== true && (!onlyLists || flags.passwordFrom !== undefined);
+}
+
 export async function confirmNewKeys(
-  { terminal, flags }: Session,
+  session: Session,
   all: readonly HostKeys[],
   advice: string,
 ): Promise<void> {
   const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
-  if (lines.length === 0 || flags.yes === true) return;
-  // Do not ask if the run can only list its changes: it sends the hosts no secret, unless --password-from gives one.
-  const onlyLists = flags.dryRun === true || !terminal.isInteractive;
-  if (onlyLists && flags.passwordFrom === undefined) return;
+  if (lines.length === 0 || !asksAboutKeys(session)) return;
   const question = [advice, ...lines].join('\n  ');
-  if (!(await agreed(terminal, question, 'trust these host keys')))
+  if (!(await agreed(session.terminal, question, 'trust these host keys')))
     throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
 }
 

@@ -34,6 +34,10 @@ const firstAof: Listed = {
     risk,
     'Redis writes it in the background. To do without, add --paused, and set the field to "no" before you resume.',
   ],
+  brief: [
+    'Turn on the AOF, so that a power cut loses few writes. It takes disk space.',
+    'To do without, add --paused, and set appendonly to "no" in the spec.',
+  ],
 };
 
 interface Origin {

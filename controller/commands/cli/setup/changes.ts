@@ -1,3 +1,4 @@
+import { plural } from '../../../../crd/plural.ts';
 import type { TlsFiles } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -5,8 +6,10 @@ import { describeFault } from '../../../serve/telemetry/event-log.ts';
 import type { GitOptions } from '../../git/git-options.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, failed } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
+import { fullList, summaryList } from './change-list.ts';
 
 export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'databaseFrom'> {
   readonly file?: string | undefined;
@@ -17,6 +20,8 @@ export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'd
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly json?: boolean;
+  /** List every file and setting, and every step as it runs. */
+  readonly verbose?: boolean;
 }
 
 export interface SetupFlags extends ChangeFlags, TlsFiles, Omit<GitOptions, 'git'> {
@@ -38,11 +43,17 @@ export interface Change {
   readonly on: string;
   readonly summary: string;
   readonly details?: readonly string[];
+  /**
+   * Without --verbose, these lines replace `summary` and `details`. They keep every cost, and whatever the operator has
+   * to check. Changes with the same lines share one entry, and one without lines is left out.
+   */
+  readonly brief?: readonly string[];
   /** How to undo the change, for the manual (docs/reference/changes.md). */
   readonly undo?: string;
   /** True if the step may move the primary or stop a program. */
   readonly isDisruptive?: boolean;
-  apply(report: (line: string) => void): Promise<unknown>;
+  /** A routine line is printed only with --verbose. */
+  apply(report: (line: string, isRoutine?: boolean) => void): Promise<unknown>;
 }
 
 export type Listed = Omit<Change, 'apply'>;
@@ -65,12 +76,12 @@ async function reviewChanges(
   changes: readonly Listed[],
   flags: ChangeFlags,
 ): Promise<CommandOutcome | undefined> {
-  for (const machine of new Set(changes.map(({ on }) => on))) {
-    terminal.out(`\nOn ${machine}:\n`);
-    for (const { summary, details = [] } of changes.filter(({ on }) => on === machine))
-      terminal.out([`  - ${summary}`, ...details.map((line) => `      ${line}`), ''].join('\n'));
-  }
-  terminal.out('\n');
+  const isVerbose = flags.verbose === true;
+  terminal.out(`\n${(isVerbose ? fullList(changes) : summaryList(changes)).join('\n')}\n`);
+  const impact = changes.some(({ isDisruptive }) => isDisruptive)
+    ? 'This may move the primary or stop a program, as listed above.'
+    : 'Redis and the working programs are not restarted.';
+  terminal.out(`${impact}${isVerbose ? '' : ' For details, add --verbose.'}\n`);
   const stop = (code: ExitCode, outcome: string, text: string): CommandOutcome => ({
     code,
     text,
@@ -83,10 +94,7 @@ async function reviewChanges(
       'BadUsage',
       'Nothing was changed: there is no terminal to ask on. To make these changes, add --yes.',
     );
-  const impact = changes.some(({ isDisruptive }) => isDisruptive)
-    ? 'This may move the primary or stop a program, as listed above.'
-    : 'Redis and the working programs are not restarted.';
-  const isConfirmed = await confirmed(terminal, impact, 'make these changes');
+  const isConfirmed = await confirmed(terminal, '', 'make these changes');
   return isConfirmed ? undefined : stop(ExitCode.refused, 'refused', 'Nothing was changed.');
 }
 
@@ -101,14 +109,25 @@ export async function makeChanges(
 ): Promise<CommandOutcome | undefined> {
   const stop = await reviewChanges(terminal, [...changes, ...effects], flags);
   if (stop !== undefined) return stop;
-  for (const [index, { on, summary, apply }] of changes.entries()) {
-    terminal.err(`[${index + 1}/${changes.length}] ${on}: ${summary}\n`);
-    try {
-      await apply((line) => terminal.err(`      ${line}\n`));
-    } catch (error) {
-      const message = `Step ${index + 1} failed on ${on}: ${describeFault(error)}\nFix that and run the same command again. It continues from here.`;
-      return failed(message, { message, changes: changeDocuments(changes.slice(0, index)) });
+  // A bar stands in for the list of steps, unless that was asked for.
+  const bar = flags.verbose === true || changes.length === 0 ? undefined : new LiveProgress(terminal);
+  bar?.step(`Making ${plural(changes.length, 'change')}.`);
+  try {
+    for (const [index, { on, summary, apply }] of changes.entries()) {
+      if (bar) bar.advance(index / changes.length);
+      else terminal.err(`[${index + 1}/${changes.length}] ${on}: ${summary}\n`);
+      try {
+        await apply((line, isRoutine = false) => {
+          if (!bar) terminal.err(`      ${line}\n`);
+          else if (!isRoutine) bar.step(`${on}: ${line}`);
+        });
+      } catch (error) {
+        const message = `Step ${index + 1} failed on ${on} (${summary}): ${describeFault(error)}\nFix that and run the same command again. It continues from here.`;
+        return failed(message, { message, changes: changeDocuments(changes.slice(0, index)) });
+      }
     }
+    return undefined;
+  } finally {
+    bar?.end();
   }
-  return undefined;
 }

@@ -60,6 +60,8 @@ const restartSettings = [
   'Restart=no',
 ];
 
+const disabling = 'Disable the programs at boot, since the controller starts them';
+
 /** False for the unit of the virtual IP, which the installer itself writes and removes. */
 export const isProgram = (unit: string): boolean => !unit.startsWith('understudy-address-');
 export const programsOf = ({ spec }: FailoverGroup): string[] =>
@@ -189,6 +191,9 @@ function changesOf(result: Installed): string[] {
   return result.lines.filter((line) => !line.startsWith('unchanged: '));
 }
 
+/** The installer begins each line with a verb. Any line that is not known to be routine may need the operator. */
+const isRoutine = (line: string): boolean => /^(wrote|removed|reloaded|created|allowed) /.test(line);
+
 /** Lists the groups to uninstall: the active one first, before its lease expires. */
 export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
   // Uninstall the other groups without access to Redis, so that their outdated settings cannot reach redis.conf.
@@ -244,6 +249,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
       on,
       summary: `Set Restart=no for ${redisUnit}, so that it cannot come back with old data`,
       details: [restartDropIn(redisUnit)],
+      brief: [`Set Restart=no for ${redisUnit}, since the controller restarts it`],
       undo: 'A teardown deletes the file',
       apply: () =>
         asRoot(
@@ -259,22 +265,28 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
         ),
     });
   changes.push(...restartDropInRemoval({ ...node, unitsWithDropIn: previousUnits }));
+  const summary = node.isInstalled
+    ? 'Update the node script and guards where they differ'
+    : 'Install the node script and guards';
   if (needsInstallation(node))
     changes.push({
       on,
-      summary: node.isInstalled
-        ? 'Update the node script and guards where they differ'
-        : 'Install the node script and guards',
+      summary,
+      brief: [node.isInstalled ? summary : `${summary}, and the restricted user ${node.user}`],
       details: [...installedParts(group, node), ...partsKeptOnRemoval(group)],
       undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and /var/lib/understudy with the epoch and the preserved snapshots',
-      apply: async (report) =>
-        report((await runInstaller(choiceOf(serviceGroup), node)).join('\n      ') || 'up to date'),
+      apply: async (report) => {
+        const lines = await runInstaller(choiceOf(serviceGroup), node);
+        for (const line of lines) report(line, isRoutine(line));
+        if (lines.length === 0) report('up to date');
+      },
     });
   if (enabledUnits.length > 0)
     changes.push({
       on,
-      summary: 'Disable the programs at boot, since the controller starts them',
+      summary: disabling,
       details: enabledUnits,
+      brief: [disabling],
       undo: 'A teardown enables them on the primary only, so that they cannot run twice',
       apply: () => asRoot(login, `systemctl disable -- ${enabledUnits.map(shellWord).join(' ')}`),
     });

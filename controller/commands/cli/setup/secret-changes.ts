@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { KnownHosts, knownHostsName } from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
@@ -9,6 +9,7 @@ import { sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import { passwordAt, type SurveyOptions } from '../../operations/survey/survey.ts';
 import {
   type AdminLogin,
+  asksAboutKeys,
   fingerprintLines,
   type HostKeys,
   hostKeysOf,
@@ -34,6 +35,8 @@ export async function generateKey({ temporaryFolder }: Session): Promise<string>
 /** The files that setup will copy from the nodes. They are not created anew. */
 type Fetched = ReadonlyMap<string, string>;
 
+const credentialsIn = (file: string): string[] => [`Save the controller's credentials in ${dirname(file)}`];
+
 export async function keyChanges(
   session: Session,
   spec: FailoverGroupSpec,
@@ -46,7 +49,14 @@ export async function keyChanges(
     await putFile(`${file}.pub`, await textOf(`${fresh}.pub`), 0o644);
     await putFile(file, await textOf(fresh), 0o600);
   };
-  return [{ on: thisMachine, summary: `Create the controller's SSH key, ${file}`, apply }];
+  return [
+    {
+      on: thisMachine,
+      summary: `Create the controller's SSH key, ${file}`,
+      brief: credentialsIn(file),
+      apply,
+    },
+  ];
 }
 
 /** Plans to save the Redis password. An existing one is never replaced, since that would start a rotation. */
@@ -67,7 +77,9 @@ export async function passwordChanges(
       `${file} is missing, and the password is not in the config file of Redis. Add --password-from FILE.`,
     );
   const apply = (): Promise<void> => putFile(file, `${password}\n`, 0o600);
-  return [{ on: thisMachine, summary: `Save the Redis password as ${file}`, apply }];
+  return [
+    { on: thisMachine, summary: `Save the Redis password as ${file}`, brief: credentialsIn(file), apply },
+  ];
 }
 
 /**
@@ -85,6 +97,7 @@ export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' 
  * Plans to add the missing host keys of the nodes, their fences and the backup server to the controller's known_hosts.
  */
 export async function hostKeyChanges(
+  session: Session,
   spec: FailoverGroupSpec,
   logins: readonly AdminLogin[],
   fetchedText: (file: string) => string | undefined,
@@ -115,14 +128,16 @@ export async function hostKeyChanges(
   }
   if (missing.size === 0) return [];
   const added = [...missing].map(([name, { keys }]) => knownHostsLines(name, keys)).join('');
+  const deleted = rebuilt.map(({ host, port }) => `delete the old key of ${knownHostsName(host, port)}`);
+  const wasAsked = ({ keys }: HostKeys): boolean =>
+    asksAboutKeys(session) && logins.some(({ hostKeys }) => hostKeys.keys === keys);
+  const needsCheck = [...missing.values()].some((one) => one.knownFrom === undefined && !wasAsked(one));
   return [
     {
       on: thisMachine,
       summary: `Trust host keys in ${file}`,
-      details: [
-        ...[...missing.values()].flatMap(fingerprintLines),
-        ...rebuilt.map(({ host, port }) => `delete the old key of ${knownHostsName(host, port)}`),
-      ],
+      details: [...[...missing.values()].flatMap(fingerprintLines), ...deleted],
+      ...(!needsCheck && deleted.length === 0 && { brief: credentialsIn(file) }),
       apply: async () => {
         const kept = rebuilt.reduce(withoutHost, await textOf(file));
         await putFile(file, `${kept.trimEnd()}\n${added}`.trimStart(), 0o644);

@@ -39,6 +39,8 @@ async function run(command: string, args: readonly string[]): Promise<string> {
 const property = (name: string): Promise<string> =>
   systemctl('show', '--timestamp=us+utc', '-P', name, service);
 
+const firstStart = [`Run ${service}, now and at boot`];
+
 /** Plans to install or update the unit files, for a checkout or the npm package. */
 async function unitChanges(): Promise<Change[]> {
   if (isPackaged()) return [];
@@ -66,7 +68,7 @@ async function unitChanges(): Promise<Change[]> {
       .filter((line) => /^\w/.test(line) && !lines.has(line))
       .map((line) => `drops ${line}`);
     const summary = current === '' ? `Install ${file}` : `Update ${file}, keeping a copy as ${unit}.previous`;
-    changes.push({ on: thisMachine, summary, details, apply });
+    changes.push({ on: thisMachine, summary, details, ...(current === '' && { brief: firstStart }), apply });
   }
   return changes;
 }
@@ -89,6 +91,7 @@ export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> 
     changes.push({
       on: thisMachine,
       summary: `Enable ${service} at boot`,
+      brief: firstStart,
       apply: () => systemctl('enable', service),
     });
   const apply: Change['apply'] = async (report) => {
@@ -97,9 +100,10 @@ export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> 
     await systemctl('daemon-reload');
     await systemctl('restart', service);
   };
-  return needsStart
-    ? [...changes, { on: thisMachine, summary: `${isActive ? 'Restart' : 'Start'} ${service}`, apply }]
-    : changes;
+  const start = isActive
+    ? { summary: `Restart ${service}` }
+    : { summary: `Start ${service}`, brief: firstStart };
+  return needsStart ? [...changes, { on: thisMachine, ...start, apply }] : changes;
 }
 
 export async function stopService(): Promise<void> {

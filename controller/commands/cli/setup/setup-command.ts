@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { leaseSecondsOf } from '../../../../crd/spec/policy-spec.ts';
 import { implicitSettings, imposedSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type SurveyOptions, settingsAt } from '../../operations/survey/survey.ts';
@@ -101,12 +103,13 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   const record = await nextRecord(found, nodes, options, previous, removals);
   const secrets = [
     ...(await keyChanges(session, spec, store.fetched)),
-    ...(await hostKeyChanges(spec, logins, fetchedText)),
+    ...(await hostKeyChanges(session, spec, logins, fetchedText)),
     ...(await passwordChanges(spec, options, store.fetched)),
   ];
   const save: Change = {
     on: thisMachine,
     summary: `Record what teardown restores in ${recordFile(metadata.name)}`,
+    brief: [],
     apply: () => writeRecord(metadata.name, record),
   };
   const recordChanges = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
@@ -134,7 +137,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   const effects = [
     ...git.effects,
     ...aof.effects,
-    ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : []),
+    ...(record.isUnfinished && flags.paused !== true ? [resumeStep(spec)] : []),
   ];
   const listed = [...changes, ...effects];
   // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another setup.
@@ -175,11 +178,19 @@ async function setUpAgain(first: Session, group: string, made: readonly Listed[]
   return { ...outcome, document: { ...outcome.document, changes } };
 }
 
-const resumeStep = {
-  on: 'every node',
-  summary: "Show the controller's plan for Redis, and resume the group",
-  details: imposedSettings.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
-};
+function resumeStep(spec: FailoverGroupSpec): Listed {
+  const seconds = leaseSecondsOf(spec);
+  const cost = `Writes stop if the primary loses both standby and controller for ${seconds} s.`;
+  return {
+    on: 'every node',
+    summary: "Show the controller's plan for Redis, and resume the group",
+    details: imposedSettings.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
+    brief: [
+      "Manage Redis's replication settings, and add ACL users for the replicas",
+      ...(seconds > 0 ? [cost] : []),
+    ],
+  };
+}
 
 /** Builds the record for a later setup or teardown. Original settings in the previous record are never overwritten. */
 async function nextRecord(

@@ -34,6 +34,7 @@ export function addSetupCommands(program: Command, { terminal, report, choice }:
     .option('--unit <name>', 'add this service or timer to spec.units; may be repeated', repeated)
     .option('--file-mode', 'move the group out of the database, to the service on this machine')
     .option('--forget <node>', 'stop looking for a removed node that is gone for good', repeated)
+    .option('-v, --verbose', 'list every file, setting and step instead of a summary')
     .option('--paused', 'leave a new group paused')
     .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
     .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)');
@@ -47,6 +48,6 @@ export function addSetupCommands(program: Command, { terminal, report, choice }:
     .description('undo setup or adopt, and leave ordinary replication; Redis and the programs keep running')
     .action(async (flags: ChangeFlags) => {
       const { teardownCommand } = await import('./teardown-command.ts');
-      report(flags, await teardownCommand(terminal, { ...chosen(), ...flags }));
+      report(flags, await teardownCommand(terminal, { ...chosen(), ...flags, verbose: true }));
     });
 }

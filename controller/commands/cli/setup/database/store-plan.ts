@@ -6,6 +6,7 @@ import { checkFenceAgents } from '../fence-agents.ts';
 import type { GitPlan } from '../git/git-plan.ts';
 import { putFile } from '../local-files.ts';
 import type { DraftedGroup } from '../new-group.ts';
+import { programsOf } from '../node-changes.ts';
 import { serviceChanges } from '../service.ts';
 import { type ServiceGroup, serviceDatabase, serviceGroups } from '../service-group.ts';
 import { type Machines, machinesOf } from './machines.ts';
@@ -60,13 +61,15 @@ interface Context {
 type Plan = Omit<StorePlan, 'fetched' | 'fetch'>;
 
 function draftChange(
-  { draft }: DraftedGroup,
+  { draft, group }: DraftedGroup,
   summary: string,
   apply: (draft: string) => Promise<void>,
 ): Change[] {
   if (draft === undefined) return [];
   const details = draft.split('\n').filter((line) => /^ *[^ #]/.test(line));
-  return [{ on: thisMachine, summary, details, apply: () => apply(draft) }];
+  const programs = programsOf(group);
+  const brief = [summary, `programs: ${programs.join(', ') || 'none'}`];
+  return [{ on: thisMachine, summary, details, brief, apply: () => apply(draft) }];
 }
 
 function filePlan({ found, machines, others, reconfigured }: Context): Plan {
