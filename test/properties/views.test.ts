@@ -106,15 +106,21 @@ function assertCommandsAgree(groupView: GroupView): Findings {
 
   const view = pageView(groupView, 'sim', new LagHistory());
   assertBanner(view, account);
-  const { code, text, document } = probeReport(groupView, { columns: 10_000, paint: plainPaint });
+  const page = { columns: 10_000, paint: plainPaint };
+  const { code, text, document } = probeReport(groupView, page, { verbose: true });
   const headline = view.headlines.map(({ words }) => words.map((part) => part.text).join('')).join('\n');
   assert.partialDeepStrictEqual(document, { findings, headline, ready: code === 0 });
   assert.equal(code === 0, isTrue(account, 'Ready') && !isCritical(findings), 'exit code of status');
-  const parts = findings.flatMap((one) =>
-    Object.values(wordingOf(one)).flatMap((part) => part?.message ?? []),
-  );
-  for (const part of [headline, ...parts].flatMap((one) => one.split('\n')))
-    assert.ok(text.includes(part.trim()), `status lacks: ${part}`);
+  const assertShown = (output: string, shown: Findings): void => {
+    const parts = shown.flatMap((one) =>
+      Object.values(wordingOf(one)).flatMap((part) => part?.message ?? []),
+    );
+    for (const part of [headline, ...parts].flatMap((one) => one.split('\n')))
+      assert.ok(output.includes(part.trim()), `status lacks: ${part}`);
+  };
+  assertShown(text, findings);
+  const problems = findings.filter(({ severity, acknowledged }) => severity !== 'info' && !acknowledged);
+  assertShown(probeReport(groupView, page).text, problems);
 
   const { ailments, notes, acknowledged } = examination(findings);
   const listed = [...ailments, ...notes, ...acknowledged].map(({ message }) => message);

@@ -13,10 +13,19 @@ import { say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand, understudy } from '../../../reconcilers/facts/operator-command.ts';
 import { isDamagedFiles, keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
-import { comparisonText, isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import {
+  comparisonText,
+  holdsLostWrites,
+  isPending,
+} from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
-import { changeSummary, describeChange, describeOutage } from '../../../reconcilers/report/change-lines.ts';
+import {
+  changeSummary,
+  describeChange,
+  describeOutage,
+  sentences,
+} from '../../../reconcilers/report/change-lines.ts';
 import {
   formatAge,
   formatAgo,
@@ -39,7 +48,7 @@ export interface Section {
   readonly lines: readonly (Advice | string)[];
 }
 
-type RenderContext = Pick<Situation, 'now' | 'commandOptions'>;
+export type RenderContext = Pick<Situation, 'now' | 'commandOptions'>;
 
 /** How many changes before the last one are shown. */
 const shownHistory = 5;
@@ -123,6 +132,14 @@ export function lastChangeLines(
   const { epoch, completionTime: time } = record;
   const when = now === undefined ? formatTime(time) : `${formatAgo(time, now)} (${formatTime(time)})`;
   return [`${summary}; epoch ${epoch}, ${when}`, ...downtime, ...losses];
+}
+
+/** The last change of primary with its downtime and loss, as one paragraph. */
+export function lastChangeText(status: Status, now: number): string | undefined {
+  if (status.lastTransition === undefined) return undefined;
+  const { preserved: _snapshot, ...record } = status.lastTransition;
+  const { summary, downtime, losses } = describeChange(record, status);
+  return sentences([`${formatAgo(record.completionTime, now)}: ${summary}`, ...downtime, ...losses]);
 }
 
 function timelineLines(record: TransitionRecord): string[] {
@@ -209,18 +226,38 @@ function passwordLine(
 export const unrecordedStops = ({ recorded, decision, situation }: GroupView): readonly TransitionRecord[] =>
   situation.isUnattended === true ? freshWatchdogStops(recorded, decision.status) : [];
 
-/**
- * Builds the sections of `status` about current and past activity, from changes of primary to backups. Omits
- * empty ones.
- */
-export function changeSections(
+const watchdogTitle = 'Programs stopped by the watchdog (lease expired)';
+
+/** The findings that quote a rolled-back switchover, and say how it goes on. */
+const attemptReasons: readonly string[] = [Reason.RetryingLater, Reason.SwitchoverFailed];
+
+/** The part of `changeSections` that is going on, or has gone wrong and has no finding. */
+export function openSections(
   recorded: Status,
   situation: RenderContext,
   newStops: readonly TransitionRecord[] = [],
 ): Section[] {
+  const { failedAttempt, rollouts, drills, preserved = [], findings = [] } = recorded;
+  const hasAttemptFinding = findings.some(({ reason }) => attemptReasons.includes(reason));
+  const isRolloutDone = rollouts?.open === undefined && rollouts?.last?.outcome === 'Completed';
+  const open: Status = {
+    ...recorded,
+    failedAttempt: hasAttemptFinding ? undefined : failedAttempt,
+    rollouts: isRolloutDone ? undefined : rollouts,
+    drills: drills?.open && { open: drills.open },
+    preserved: preserved.filter((snapshot) => holdsLostWrites(snapshot) && !isPending(snapshot)),
+  };
+  return [
+    activitySections(open, situation),
+    titled('Last outage', outageLines(recorded, situation.now)),
+    titled(watchdogTitle, newStops.map(watchdogStopText)),
+    titled('Preserved snapshots', snapshotLines(open, situation)),
+  ].flat();
+}
+
+function activitySections(recorded: Status, situation: RenderContext): Section[] {
   const { now } = situation;
-  const { transition, failedAttempt, lastTransition, passwordRotation, history = [] } = recorded;
-  const changes = history.filter((record) => !isWatchdogStop(record));
+  const { transition, failedAttempt, passwordRotation } = recorded;
   return [
     titled('In progress', transition === undefined ? [] : [inProgressLine(transition, now)]),
     titled('Rolled back', failedAttempt === undefined ? [] : attemptLines(failedAttempt, situation)),
@@ -228,9 +265,26 @@ export function changeSections(
       'Password change',
       passwordRotation === undefined ? [] : [passwordLine(passwordRotation, situation)],
     ),
-    titled('Git', sourceLines(recorded)),
     titled('Rollout', rolloutLines(recorded, now)),
     titled('Drills', drillLines(recorded, now)),
+  ].flat();
+}
+
+/**
+ * Builds the sections of `status --verbose` about current and past activity, from changes of primary to backups.
+ * Omits empty ones.
+ */
+export function changeSections(
+  recorded: Status,
+  situation: RenderContext,
+  newStops: readonly TransitionRecord[] = [],
+): Section[] {
+  const { now } = situation;
+  const { lastTransition, history = [] } = recorded;
+  const changes = history.filter((record) => !isWatchdogStop(record));
+  return [
+    activitySections(recorded, situation),
+    titled('Git', sourceLines(recorded)),
     titled(
       'Last change',
       lastTransition === undefined
@@ -243,7 +297,7 @@ export function changeSections(
       changes.slice(1, 1 + shownHistory).map((one) => historyLine(one, recorded)),
     ),
     titled(
-      'Programs stopped by the watchdog (lease expired)',
+      watchdogTitle,
       [...newStops, ...history.filter(isWatchdogStop)].slice(0, shownHistory).map(watchdogStopText),
     ),
     titled('Recent repairs', repairLines(recorded, now)),

@@ -1,7 +1,8 @@
+import { shortId } from '../../../crd/git-source.ts';
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
-import type { NodeStatus } from '../../../crd/status.ts';
+import type { NodeStatus, Status, TransitionRecord } from '../../../crd/status.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { underCauses } from '../../../reconcilers/findings/reported.ts';
+import { causeIn, underCauses } from '../../../reconcilers/findings/reported.ts';
 import { findingsBelow } from '../../../reconcilers/notices/headline.ts';
 import { type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
 import { type GroupHealth, healthOf, recordedHealth } from './conditions.ts';
@@ -10,8 +11,17 @@ import { fenceSections, fenceViewOf } from './fence-section.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
 import { type Banner, bannerOf, problemBanner } from './headline.ts';
 import { type Cell, cellNames, nodeCells } from './node-cells.ts';
+import { openFindings } from './open-findings.ts';
 import type { Paint } from './paint.ts';
-import { changeSections, programSections, type Section, unrecordedStops } from './sections.ts';
+import {
+  changeSections,
+  lastChangeText,
+  openSections,
+  programSections,
+  type RenderContext,
+  type Section,
+  unrecordedStops,
+} from './sections.ts';
 import { widthFor, wrap } from './wrap.ts';
 
 export interface Page {
@@ -25,58 +35,107 @@ const indent = '  ';
 
 const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
 
+export interface Detail {
+  /** Also show what needs nobody: notes, conditions, fences and history. */
+  readonly verbose?: boolean | undefined;
+}
+
 /** Renders the output of `understudy status`, the most important part first. A pure function of its arguments. */
-export function statusText(view: GroupView, page: Page): string {
+export function statusText(view: GroupView, page: Page, { verbose = false }: Detail = {}): string {
   const { document, recorded, situation } = view;
   const { columns, paint } = page;
-  const epoch = recorded.epoch === undefined ? '' : `, epoch ${recorded.epoch}`;
-  const leader = view.leader === undefined ? '' : `, leader ${view.leader}`;
-  const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
   const health = healthOf(view);
-  const now = onWall(situation.wall, situation.now);
   const banner = bannerOf(health, situation.spec);
-  return paragraphs([
-    [title, ...bannerLines(banner, page)],
+  const facts = [
+    verbose && document.location,
+    recorded.epoch !== undefined && `epoch ${recorded.epoch}`,
+    view.leader !== undefined && `leader ${view.leader}`,
+    recorded.source?.commit !== undefined && `commit ${shortId(recorded.source.commit)}`,
+  ];
+  const top = [
+    [titleLine(document.group.metadata.name, facts, banner, page), ...bannerLines(banner, page)],
     nodeTable(view, paint),
+  ];
+  const status = { ...recorded, findings: [...health.findings] };
+  const context = { ...situation, now: onWall(situation.wall, situation.now) };
+  const newStops = unrecordedStops(view);
+  if (!verbose) return briefText(top, { health, banner, status, context, newStops }, page);
+  return paragraphs([
+    ...top,
     downtimeText(view).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
-    findingLines(findingsBelow(health.findings, banner.details), page),
+    findingLines(health.findings, banner, page),
     conditionLines(health, page),
     sectionLines(fenceSections(fenceViewOf(view)), page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
-    sectionLines(
-      changeSections(
-        { ...recorded, findings: [...health.findings] },
-        { ...situation, now },
-        unrecordedStops(view),
-      ),
-      page,
-    ),
+    sectionLines(changeSections(status, context, newStops), page),
   ]);
 }
 
+interface RecordOptions extends Detail {
+  /** Why the nodes cannot be probed, if that is not an error of its own. */
+  readonly why?: string | undefined;
+}
+
 /** Like `statusText`, from the stored status alone, for a group whose nodes cannot be probed from here. `now` in ms. */
-export function recordText(record: LastRecord, now: number, page: Page, why?: string): string {
+export function recordText(record: LastRecord, now: number, page: Page, options: RecordOptions = {}): string {
   const { location, commandOptions, controllerRunning, status } = record;
   const { epoch, currentPrimary, nodes = [] } = status;
+  const { why, verbose = false } = options;
   const health = recordedHealth(record, now);
   // With nothing worse on record, the headline is why this command has to rely on the record.
   const banner = problemBanner(health);
   const unprobed = banner === undefined && why !== undefined ? [page.paint.yellow(why)] : [];
-  const situation = { now, ...(commandOptions === undefined ? {} : { commandOptions }) };
-  return paragraphs([
+  const context = { now, ...(commandOptions === undefined ? {} : { commandOptions }) };
+  const top = [
     [
-      `${page.paint.bold(location)}${page.paint.dim(epoch === undefined ? '' : `  epoch ${epoch}`)}`,
+      titleLine(location, [epoch !== undefined && `epoch ${epoch}`], banner, page),
       ...(banner === undefined ? [] : bannerLines(banner, page)),
       ...unprobed,
       ...wrap(caveatOf(record), page.columns).map(controllerRunning ? page.paint.yellow : page.paint.red),
       currentPrimary === undefined ? 'No primary is recorded.' : `Recorded primary: ${currentPrimary}.`,
     ],
     nodes.map(nodeLine),
-    findingLines(findingsBelow(health.findings, banner?.details), page),
+  ];
+  if (!verbose) return briefText(top, { health, banner, status, context }, page);
+  return paragraphs([
+    ...top,
+    findingLines(health.findings, banner, page),
     conditionLines(health, page),
     sectionLines(fenceSections(record), page),
-    sectionLines(changeSections(status, situation), page),
+    sectionLines(changeSections(status, context), page),
   ]);
+}
+
+interface Report {
+  readonly health: GroupHealth;
+  readonly banner: Banner | undefined;
+  readonly status: Status;
+  readonly context: RenderContext;
+  readonly newStops?: readonly TransitionRecord[];
+}
+
+/** Continues the headline and the nodes with the open problems, what is going on, and the last change. */
+function briefText(top: readonly string[][], report: Report, page: Page): string {
+  const { health, banner, status, context, newStops } = report;
+  const open = paragraphs([
+    ...top,
+    findingLines(openFindings(health), banner, page),
+    sectionLines(openSections(status, context, newStops), page),
+  ]);
+  const last = lastChangeText(status, context.now);
+  return last === undefined ? open : `${open}${paragraphs([wrap(last, page.columns)])}`;
+}
+
+/** Ends with the reasons of the findings that the headline quotes in full, since no entry below names those. */
+function titleLine(
+  name: string,
+  facts: readonly (string | false)[],
+  banner: Banner | undefined,
+  { paint }: Page,
+): string {
+  const reasons = (banner?.details ?? []).filter(({ message }) => message === '').map(({ reason }) => reason);
+  const rest = [...facts, ...reasons].filter(Boolean).join(', ');
+  return `${paint.bold(name)}${paint.dim(rest && `  ${rest}`)}`;
 }
 
 /** In a pipe the headline stays on one line, so that `head` and `grep` get all of it. */
@@ -105,16 +164,23 @@ function nodeLine({ name, role, reachable, reason, linkStatus, units = [] }: Nod
   return [`${name}: ${redis}`, ...link, ...units.map((unit) => `${unit.name} ${unit.state}`)].join(', ');
 }
 
-const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
-  underCauses(findings).flatMap((finding) => {
+/** Lists the findings, without the parts that the headline has. */
+function findingLines(
+  findings: readonly ReportedFinding[],
+  banner: Banner | undefined,
+  { columns, paint }: Page,
+): string[] {
+  const rest = findingsBelow(findings, banner?.details).filter(({ message }) => message !== '');
+  return underCauses(rest).flatMap((finding) => {
     const { reason, subject, severity, acknowledged, cause } = finding;
-    const [margin, from] = cause === undefined ? ['', ''] : [indent, `, because of ${cause.split('/')[0]}`];
+    const margin = causeIn(rest, finding) === undefined ? '' : indent;
+    const from = cause === undefined ? '' : `, because of ${cause.split('/')[0]}`;
     const label = acknowledged === true ? 'acknowledged' : severity;
     const colour = label === 'critical' ? paint.red : label === 'warning' ? paint.yellow : paint.dim;
     const heading = `${margin}${colour(label)}: ${paint.bold(reason)} (${subject})${from}`;
-    if (finding.message === '') return `${heading}, see above`;
     return [heading, ...wrap(finding, widthFor(reason, columns), margin + indent)];
   });
+}
 
 interface ConditionTexts {
   /** What it means that the condition is not met. */

@@ -45,7 +45,7 @@ const does = async (args: string): Promise<void> => {
 
 /** What `status` says; its exit code shows whether all is well. */
 const headline = async (): Promise<string> =>
-  (await understudy('status')).stdout.replaceAll(/\s+/g, ' ').replaceAll('\u001b', '');
+  (await understudy('status --verbose')).stdout.replaceAll(/\s+/g, ' ').replaceAll('\u001b', '');
 
 const sees = (what: string, timeoutMs = 60_000) =>
   until(`status says: ${what}`, async () => (await headline()).includes(what), {
@@ -145,7 +145,7 @@ test("the group's file is in place as soon as the first start of the service ret
 
 test('setup takes that installation over, and keeps its group', async () => {
   const group = await on(controller, `cat ${folder}/quantshift.yaml`);
-  assert.match(await follow('2. '), /Install \S+understudy-secrets\.service.*quantshift is protected/s);
+  assert.match(await follow('2. '), /Run understudy\.service.*quantshift is protected/s);
   assert.equal(await on(controller, `cat ${folder}/quantshift.yaml`), group);
   assert.equal(await workers(), atWork);
 });

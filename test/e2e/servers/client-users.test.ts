@@ -67,7 +67,7 @@ test('a failover goes ahead, and its message names the user', async (t) => {
   await group.a.kill();
   await group.untilPrimary(group.b);
   const { out } = await group.command('status');
-  assert.match(out, /clients may be locked out: the ACL user app is missing on b/);
+  assert.match(out.replaceAll('\n', ' '), /Clients may be locked out: the ACL user app is missing on b/);
 });
 
 function installed(name: ServerName): string[] {

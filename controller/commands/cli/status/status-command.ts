@@ -5,7 +5,7 @@ import { type GroupHealth, healthOf, isReady, recordedHealth } from '../../../se
 import { downtimeOf } from '../../../serve/render/downtime.ts';
 import type { GroupDocument, GroupView, LastRecord } from '../../../serve/render/group-view.ts';
 import { bannerOf } from '../../../serve/render/headline.ts';
-import { type Page, recordText, statusText } from '../../../serve/render/status-text.ts';
+import { type Detail, type Page, recordText, statusText } from '../../../serve/render/status-text.ts';
 import { listDocuments, openGroup } from '../../access/open-group.ts';
 import { HiddenNodesError, reliableProbe } from '../../operations/probe.ts';
 import { ExitCode, exitCodeOf } from '../exit-code.ts';
@@ -18,12 +18,12 @@ import type { Terminal } from '../terminal.ts';
  */
 export async function statusCommand(
   terminal: Terminal,
-  options: GroupChoice & OutputOptions,
+  options: GroupChoice & OutputOptions & Detail,
 ): Promise<ExitCode> {
   let access: GroupAccess | undefined;
   try {
     access = await openGroup(options);
-    const { code, text, document } = probeReport(await reliableProbe(access), terminal);
+    const { code, text, document } = probeReport(await reliableProbe(access), terminal, options);
     terminal.out(options.json === true ? `${JSON.stringify(document)}\n` : text);
     return code;
   } catch (error) {
@@ -44,7 +44,7 @@ interface StatusReport extends CommandOutcome {
 
 const healthExitCode = (health: GroupHealth): ExitCode => (isReady(health) ? ExitCode.done : ExitCode.failed);
 
-export function probeReport(view: GroupView, page: Page): StatusReport {
+export function probeReport(view: GroupView, page: Page, detail: Detail = {}): StatusReport {
   const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = view;
   const health = healthOf(view);
   const nodes = (decision.status.nodes ?? []).map((node) => {
@@ -54,7 +54,7 @@ export function probeReport(view: GroupView, page: Page): StatusReport {
   const { current: currentPrimary, analysis } = decision.verdict;
   return {
     code: healthExitCode(health),
-    text: statusText(view, page),
+    text: statusText(view, page, detail),
     document: {
       ...groupDocument(document, { controllerRunning, status }, health),
       recordProblem,
@@ -69,7 +69,7 @@ export function probeReport(view: GroupView, page: Page): StatusReport {
  * Reports recorded status after a failed probe, or rethrows an unexpected error. No `access`: the group did not open.
  */
 export async function recordReport(
-  choice: GroupChoice,
+  choice: GroupChoice & Detail,
   access: GroupAccess | undefined,
   error: unknown,
   page: Page,
@@ -79,12 +79,11 @@ export async function recordReport(
   const allRecords = await Promise.all(sources.map(lastRecord)).catch(() => []);
   const records = allRecords.filter(({ status }) => status.conditions !== undefined);
   const now = Date.now();
-  const text = records
-    .map(
-      (record) =>
-        `${recordText(record, now, page, error instanceof HiddenNodesError ? error.message : undefined)}\n`,
-    )
-    .join('');
+  const options = {
+    verbose: choice.verbose,
+    why: error instanceof HiddenNodesError ? error.message : undefined,
+  };
+  const text = records.map((record) => `${recordText(record, now, page, options)}\n`).join('');
   const [record] = records;
   // Recorded status decides the exit code if the controller is remote, or reaches nodes that this command cannot.
   if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { terminalOutput } from '../../../ports/terminal-text.ts';
+import type { Detail } from '../../../serve/render/status-text.ts';
 import { openGroup } from '../../access/open-group.ts';
 import { Prober, reliableProbe } from '../../operations/probe.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -19,7 +20,7 @@ const screen = {
 };
 
 /** Refreshes the status every second until q or Ctrl-C. The exit code is that of the last refresh. */
-export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
+export async function watchStatus(terminal: Terminal, choice: GroupChoice & Detail): Promise<ExitCode> {
   const quit = new AbortController();
   const stopListening = terminal.isInteractive ? listenForQuit(quit) : () => undefined;
   if (terminal.isInteractive) terminal.raw('stdout', screen.open);
@@ -53,14 +54,14 @@ class StatusSource {
   #access: GroupAccess | undefined;
   #prober: Prober | undefined;
 
-  async page(terminal: Terminal, choice: GroupChoice): Promise<{ text: string; code: ExitCode }> {
+  async page(terminal: Terminal, choice: GroupChoice & Detail): Promise<{ text: string; code: ExitCode }> {
     try {
       const current = await this.#access?.read().catch(() => undefined);
       if (!isDeepStrictEqual(current, this.#access?.group)) this.close();
       this.#access ??= await openGroup(choice);
       this.#prober ??= await Prober.connect(this.#access);
       const prober = this.#prober;
-      return probeReport(await reliableProbe(this.#access, () => prober.probe()), terminal);
+      return probeReport(await reliableProbe(this.#access, () => prober.probe()), terminal, choice);
     } catch (error) {
       const report = await recordReport(choice, this.#access, error, terminal);
       return { ...report, text: `${report.text}${report.error?.message}\n` };

@@ -25,7 +25,7 @@ test('a node is drained, switched off, and back: the primary and its program are
   );
 
   const { out } = await stage.command('status');
-  assert.match(out, /a is drained until .*run:\s+understudy undrain a.*NodeDrained \(a\)/s);
+  assert.match(out, /NodeDrained\n.*a is drained until .*run:\s+understudy undrain a/s);
   const refused = await stage.command('switchover', 'a');
   assert.equal(refused.code, 3, refused.out);
   assert.match(refused.err + refused.out, /a is drained/);

@@ -18,7 +18,7 @@ import { agentFence, fencedNodes, fencedView, sshFence } from './fenced-view.ts'
 import { ago, groupView, now, verdictOf } from './view-fixture.ts';
 
 const page = { columns: 200, paint: plainPaint };
-const textOf = (view: GroupView): string => statusText(view, page);
+const textOf = (view: GroupView): string => statusText(view, page, { verbose: true });
 const drilled = { drillTime: ago(3_600) };
 const failing = { state: 'Failing', message: 'the key was refused' } as const;
 
@@ -82,7 +82,7 @@ test('the web UI and the record alone show the fences too, and a group without a
   );
   assert.deepEqual(fences?.lines[1]?.at(-1), { text: 'understudy switchover ct101', isCommand: true });
   const record = { ...view.document, controllerRunning: true, status: view.recorded };
-  assert.match(recordText(record, now, page), /Fences\n +ct100: works; passed/);
+  assert.match(recordText(record, now, page, { verbose: true }), /Fences\n +ct100: works; passed/);
   assert.doesNotMatch(textOf(groupView()), /Fences/);
 });
 

@@ -71,7 +71,7 @@ test('a database that is away says nothing about the programs, and moves nothing
     /^It is not known whether bot\.service works, and nothing is done/,
   );
   assert.equal(away.conditions?.find(({ type }) => type === 'Ready')?.status, 'True');
-  const { out } = await stage.command('status');
+  const { out } = await stage.command('status', '--verbose');
   assert.match(out, /The heartbeats cannot be checked now \(ProgramsAlive: HeartbeatUnreadable\)/);
   await server.launch();
   const back = await stage.untilStatus(

@@ -55,8 +55,9 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
   assert.equal(await stage.b.info('role'), 'master');
   const named = new RegExp(`${commit.slice(0, 12)}.{2,3}Move to b.{2,3}by Test`);
   await hook.gets(named);
-  for (const command of ['status', 'events'])
-    assert.match((await runCommand([command, ...state])).out, named);
+  for (const command of [['status', '--verbose'], ['events']])
+    assert.match((await runCommand([...command, ...state])).out, named);
+  assert.ok((await runCommand(['status', ...state])).out.includes(`commit ${commit.slice(0, 12)}`));
 
   push('Typo', { primary: 'x' });
   assert.match(

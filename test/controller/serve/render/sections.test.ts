@@ -110,8 +110,12 @@ test('without a controller, a stop by the watchdog that is not on record comes b
     nodes: [{ name: 'ct100', redis: primary, host }],
     controllerRunning: false,
   });
-  const text = statusText(view, { columns: 200, paint: plainPaint });
-  assert.deepEqual(text.match(/(?<=ct100 stopped its programs at )\S+/g), [ago(20), ago(3_600)]);
+  const stops = (verbose: boolean) =>
+    statusText(view, { columns: 200, paint: plainPaint }, { verbose }).match(
+      /(?<=ct100 stopped its programs at )\S+/g,
+    );
+  assert.deepEqual(stops(true), [ago(20), ago(3_600)]);
+  assert.deepEqual(stops(false), [ago(20)]);
 });
 
 test('a time in the future is not shown as an age', () => {

@@ -38,7 +38,7 @@ export function conditionsPage(root: string): string {
   );
   return page(
     'Conditions and reasons',
-    'A condition is True, False or Unknown, with a reason and a message. `understudy status` shows those that need attention, and the message usually has the exact command for your group. Events, logs and `--json` use the same reasons. To start from a symptom, see [Troubleshooting](../troubleshooting.md).',
+    'A condition is True, False or Unknown, with a reason and a message. `understudy status --verbose` names those that are not met. `status` shows the findings behind them, whose message usually has the exact command for your group. Events, logs and `--json` use the same reasons. To start from a symptom, see [Troubleshooting](../troubleshooting.md).',
     'An advised command ends the finding and loses no write, unless its row says "Your judgement". Then it only helps you find the cause, or it depends on something that only you know. The message says what it gives up.',
     'Without the service, run `understudy node install --node NODE` where a row advises `understudy setup` for a node.',
     '## Conditions',

@@ -6,7 +6,7 @@ import type { Site } from '../shipped/site.ts';
 
 /** When (ms) `understudy status` says that the watchdog last stopped the programs. */
 async function shownStop(site: Site, node: string): Promise<number> {
-  const { stdout } = await site.lab.ssh(node, 'understudy status');
+  const { stdout } = await site.lab.ssh(node, 'understudy status --verbose');
   const [, time] = new RegExp(`${node} stopped its programs at (\\S+)`).exec(stdout) ?? [];
   assert.ok(time, stdout);
   return Date.parse(time);
