@@ -91,9 +91,9 @@ async function withSurvivingRequests(
     const written = reading.ok ? reading.value : undefined;
     return asIfApplied(await fetchManagedFields(choice, access.group), { group: proposed.group, written });
   }
-  const { source } = (await access.record()).status;
-  const group = source === undefined ? proposed.group : withKeptEdits(access.group, proposed.group);
-  return access.withRequests(group);
+  const hasEdits = Object.keys(keptEdits(access.group, proposed.group)).length > 0;
+  const keepsEdits = hasEdits && (await access.record()).status.source !== undefined;
+  return access.withRequests(keepsEdits ? withKeptEdits(access.group, proposed.group) : proposed.group);
 }
 
 export const withKeptEdits = (live: FailoverGroup, group: FailoverGroup): FailoverGroup => ({

@@ -93,10 +93,9 @@ export async function updateRequests(
 export async function mergeStoredRequests(
   file: string,
   group: FailoverGroup,
-  stateDir?: string,
+  stateDir: string,
 ): Promise<FailoverGroup> {
-  const dir = (await findStateDir(file, stateDir)) ?? dirname(file);
-  return applyOverlay((await readRequests({ file, group, stateDirs: [dir] })).overlay, group);
+  return applyOverlay((await readRequests({ file, group, stateDirs: [stateDir] })).overlay, group);
 }
 
 /**

@@ -13,7 +13,7 @@ import { isControllerHung, isControllerRunning } from '../../../adapters/stores/
 import { findStateDir, recordFileOf, unrenamedRecord } from '../../../adapters/stores/file/find-state.ts';
 import { hashOf } from '../../../adapters/stores/file/group-record.ts';
 import { preparedDraftOf } from '../../../adapters/stores/file/prepared-drafts.ts';
-import { changeRequest, mergeStoredRequests } from '../../../adapters/stores/file/request-files.ts';
+import { changeRequest } from '../../../adapters/stores/file/request-files.ts';
 import { knownStateDirs } from '../../../adapters/stores/file/state-dir.ts';
 import { withFullDisk } from '../../../adapters/stores/file/state-disk.ts';
 import { statusFileOf } from '../../../adapters/stores/file/status-file.ts';
@@ -49,7 +49,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
 }
 
 async function accessTo(
-  { path, file, folder, group }: GroupDocument,
+  { path, file, folder, group, withRequests }: GroupDocument,
   choice: GroupChoice,
   optionsOf: OptionsOfFile,
 ): Promise<GroupAccess> {
@@ -68,7 +68,7 @@ async function accessTo(
     request: async (annotation, edit) => {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },
-    withRequests: (other) => mergeStoredRequests(file, other, choice.stateDir),
+    withRequests,
     writableSecret: (source) => writableFile(source, folder),
     firstPassword: () => firstPasswordFile(access),
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { didYouMean } from '../../../../crd/nearest-name.ts';
 import { formatProblem } from '../../../../crd/parse.ts';
-import { recordFileOf } from '../../../adapters/stores/file/find-state.ts';
+import { findStateDir, recordFileOf } from '../../../adapters/stores/file/find-state.ts';
 import { groupFilesIn, readGroupFile, readGroupText } from '../../../adapters/stores/file/group-text.ts';
 import {
   defaultPath,
@@ -24,6 +24,8 @@ export interface GroupDocument {
   readonly file: string;
   readonly folder: string;
   readonly group: FailoverGroup;
+  /** Applies the stored requests to a version of the group. */
+  readonly withRequests: (group: FailoverGroup) => Promise<FailoverGroup>;
 }
 
 /** Gives the arguments that select the group of a file, in a command that is pasted into this shell. */
@@ -73,7 +75,10 @@ export async function documentOf(
 ): Promise<GroupDocument> {
   const path = resolve(choice.file);
   const folder = isFolder ? path : dirname(path);
-  return { path, file, folder, group: await mergeStoredRequests(file, group, choice.stateDir) };
+  const stateDir = (await findStateDir(file, choice.stateDir)) ?? dirname(file);
+  const withRequests: GroupDocument['withRequests'] = (version) =>
+    mergeStoredRequests(file, version, stateDir);
+  return { path, file, folder, withRequests, group: await withRequests(group) };
 }
 
 /** False for a stray file, such as another program's data, that no controller has used. */
