@@ -56,21 +56,35 @@ export function withProgramsBack(recovery: Recovery, faulty: readonly string[]):
   const { sightings, now, wall } = recovery;
   const { group, relapsed } = sightings;
   const programs = (sightings.programs ?? []).map((one) =>
-    faulty.includes(one.name) ? one : advanced(recovery, one),
+    faulty.includes(one.name) ? one : advanced(recovery, downIfCrashed(recovery, one)),
   );
   if (!programs.every((one) => one.state === 'Back')) return { ...sightings, programs };
   const resumes = [...writesResumes(sightings), ...programs.map((one) => one.resume)];
   const resume = lastResume([resumeOf(recovery, group.stop, 0), ...resumes]);
+  // Once a program without a heartbeat has failed, those of the others do not show that the programs work.
+  const isInDoubt = programs.some(
+    ({ name, stop }) =>
+      !hasHeartbeat(recovery, name) && failedAt(recovery, name) >= instantOf(wall, stop.firstDownTime),
+  );
   // A program that exited again soon after its start is proven to work by a heartbeat, or by staying up.
   const isProven =
     programs.every((one) => one.isConfirmed || !one.isRestarted) ||
     now - instantOf(wall, resumeTime(resume)) >= recoveryMs;
   return withFields(sightings, {
     group: { state: 'Back', stop: group.stop, resume },
-    programs,
+    programs: isInDoubt ? programs.map((one) => withFields(one, { isConfirmed: undefined })) : programs,
     relapsed: isProven ? undefined : relapsed,
   });
 }
+
+const failedAt = ({ primary: { memory } }: Recovery, unit: string): number =>
+  Math.max(memory.unitRuns?.[unit]?.failedAt ?? 0, memory.unitFailures?.[unit]?.at ?? 0);
+
+/** A supervisor may restart a program between two probes. Then its new start counts. */
+const downIfCrashed = ({ primary, now }: Recovery, program: Program): Program =>
+  primary.memory.unitRuns?.[program.name]?.failedAt === now
+    ? { name: program.name, state: 'Down', stop: program.stop }
+    : program;
 
 function advanced(recovery: Recovery, program: Program): Program {
   if (program.state === 'Back') return program;
