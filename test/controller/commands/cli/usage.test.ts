@@ -82,7 +82,7 @@ test('in a folder of several groups one must be named', async (t) => {
   assert.match(wrong.err, /Did you mean two\?/);
   const found = await runCommand(['--file', folder, '--group', 'two', 'status']);
   assert.equal(found.code, 1);
-  assert.match(found.out, /^two /);
+  assert.match(found.out, /^two\n/);
 });
 
 test('a key for SSH that cannot be had, or is none, is told by its field and never shown', async (t) => {
