@@ -32,8 +32,8 @@ function read_redis(    server, at, c) {
 function note_socket(server, socket,    port, p) {
   port = socket
   sub(/.*:/, "", port)
-  if (!counts_loopback && socket ~ /^\[?(127\.|::1\]?:)/) return
-  if (port == ports[1]) has_port[server] = 1
+  if (!counts_loopback && socket ~ /^\[?(127\.|::1\]?:)/) { if (port == ports[1]) has_loopback[server] = 1 }
+  else if (port == ports[1]) has_port[server] = 1
   else for (p in ports) if (port == ports[p]) is_peer[server] = 1
 }
 # An engine may publish a port by NAT alone. Its list has "HostIp : ADDRESS HostPort : PORT" for each.
@@ -53,7 +53,8 @@ function find_candidates(    c, server, evidence, most) {
     if (name[c] in is_server) note_published(c)
   }
   for (server in is_server) {
-    evidence[server] = (server in has_unit) + (server in has_port)
+    # The other nodes cannot reach a server that has the port on loopback alone.
+    evidence[server] = server in has_port ? 1 + (server in has_unit) : (server in has_unit) && !(server in has_loopback)
     if (evidence[server] > most) most = evidence[server]
   }
   if (most) { for (server in evidence) if (evidence[server] == most) add_candidate(server) }

@@ -167,6 +167,12 @@ const redisCases: Readonly<Record<string, readonly [readonly string[], readonly 
   ],
   'a proxy on the port': [[onNetwork, '#listener *:6379 40'], [redis, worker], 'unknown unknown'],
   'the unit and the port in conflict': [[...native, '#listener *:6379 10'], [redis, worker], 'unknown own'],
+  'an idle server on loopback in the unit': [[...native, '#listener 127.0.0.1:6379 30'], [redis], 'unknown'],
+  'a server on loopback and the network in the unit': [
+    [...native, '#listener 127.0.0.1:6379 30', '#listener 10.0.0.1:6379 30'],
+    [redis],
+    'own',
+  ],
   'a crash of a native Redis': [[onNetwork, '#group-redis -'], [redis, worker], 'own own'],
   'a Redis that does not listen yet': [[onNetwork, '#group-redis redis'], [redis, worker], 'group own'],
   'a move of Redis into a container': [
