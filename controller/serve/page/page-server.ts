@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { TLSSocket } from 'node:tls';
 import { extname } from 'node:path';
 import { mapStrings } from '../../../crd/mask.ts';
 import { attempt } from '../../ports/error-code.ts';
@@ -191,7 +192,8 @@ export class PageServer {
     if (opened === 'tooMany') return refusal(429, 'Too many failed logins. Try again in a minute.');
     if (opened === 'wrong') return refusal(401, 'Invalid token.');
     // Only the browser knows whether a proxy in front of us uses TLS.
-    const secure = request.headers.origin?.startsWith('https:') ? '; Secure' : '';
+    const usesTls = request.socket instanceof TLSSocket || request.headers.origin?.startsWith('https:');
+    const secure = usesTls ? '; Secure' : '';
     response.setHeader(
       'set-cookie',
       `${this.#cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
