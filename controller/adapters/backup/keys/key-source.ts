@@ -57,11 +57,11 @@ export async function usingKeySource<T>(
   selection.progress.step(
     `${isOneFile ? 'its format is new to this version of Understudy' : 'it has two parts'}: loading it into a temporary server`,
   );
-  return await usingTemporaryServer(selection.copy, (redis) => {
-    // Measured once, so that a key that fits in the first pass is not refused in the second.
-    const freeBytes = process.availableMemory();
-    return work({ batches: () => fromServer(redis, selection, freeBytes), values });
-  });
+  // Measured before the load, whose files count as used memory in a container while they are cached.
+  const freeBytes = process.availableMemory() - selection.copy.memoryBytes;
+  return await usingTemporaryServer(selection.copy, (redis) =>
+    work({ batches: () => fromServer(redis, selection, freeBytes), values }),
+  );
 }
 
 /** Yields the keys with a `span` last. Reading their values takes long, and a store may close a stream that waits. */
