@@ -1,10 +1,15 @@
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
-import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { hasMoved, Reason } from '../../../reconcilers/reasons.ts';
 import { inProgress } from '../../../reconcilers/report/primary-as-requested.ts';
 import type { GroupHealth } from './conditions.ts';
 
 type Test = (finding: ReportedFinding, health: GroupHealth) => boolean;
+
+function lacksStandby(health: GroupHealth): boolean {
+  const inSync = conditionOf(health, 'ReplicaInSync');
+  return inSync?.status === 'Unknown' || inSync?.reason === Reason.NoReplica;
+}
 
 /** The findings that ask nothing of an operator now. */
 const quietFindings: readonly Test[] = [
@@ -14,7 +19,7 @@ const quietFindings: readonly Test[] = [
   // A cooldown has a condition only while it delays something.
   ({ reason, condition }) => reason === Reason.CoolingDown && condition === undefined,
   // The standby has to be back before a failback, and it has a finding of its own until then.
-  ({ reason }, health) => hasMoved(reason) && !isTrue(health, 'ReplicaInSync'),
+  ({ reason }, health) => hasMoved(reason) && lacksStandby(health),
   // The open change has its own section.
   ({ reason }, { transition }) =>
     transition !== undefined && Object.values(inProgress).some((one) => one === reason),

@@ -240,11 +240,14 @@ export function openSections(
   const { failedAttempt, rollouts, drills, preserved = [], findings = [] } = recorded;
   const hasAttemptFinding = findings.some(({ reason }) => attemptReasons.includes(reason));
   const isRolloutDone = rollouts?.open === undefined && rollouts?.last?.outcome === 'Completed';
+  // Only a group with a schedule gets a finding for a failed drill.
+  const hasDrillFinding = findings.some(({ reason }) => reason === Reason.DrillFailed);
+  const isDrillUnreported = drills?.last?.outcome === 'Failed' && !hasDrillFinding;
   const open: Status = {
     ...recorded,
     failedAttempt: hasAttemptFinding ? undefined : failedAttempt,
     rollouts: isRolloutDone ? undefined : rollouts,
-    drills: drills?.open && { open: drills.open },
+    drills: isDrillUnreported ? drills : drills?.open && { open: drills.open },
     preserved: preserved.filter((snapshot) => holdsLostWrites(snapshot) && !isPending(snapshot)),
   };
   return [

@@ -124,3 +124,20 @@ test('a time in the future is not shown as an age', () => {
   assert.match(shown(30), /epoch 2, 30 s ago/);
   assert.match(shown(-30), /epoch 2, in the future/);
 });
+
+test('status shows the last drill only if it has failed, also without a schedule', () => {
+  const shows = (outcome: 'Passed' | 'Failed') => {
+    const times = { steps: [], startTime: ago(60), completionTime: ago(50) };
+    const last = {
+      request: 'r',
+      kind: 'switchover',
+      from: 'ct100',
+      outcome,
+      message: 'The verdict.',
+      ...times,
+    } as const;
+    const view = groupView({ status: { ...settledStatus, drills: { last } } });
+    return statusText(view, { columns: 200, paint: plainPaint }).includes('The verdict.');
+  };
+  assert.deepEqual([shows('Passed'), shows('Failed')], [false, true]);
+});
