@@ -49,12 +49,9 @@ function isBesideFailover(pass: Pass, { reason, subject = '', condition }: Found
   if (condition !== 'FailoverReady' || hindersAnyFailover.includes(reason)) return false;
   const node = nodeOf(group, subject.split('/')[0] ?? '');
   const hasOtherStandby = group.nodes.some(({ inSyncWith }) => inSyncWith === verdict.current);
-  return (
-    hasOtherStandby &&
-    isNewStandby(pass, node) &&
-    node.inSyncWith === undefined &&
-    !delaysPrograms(group, node)
-  );
+  // A node is a candidate as soon as it has the primary's replication ID.
+  const hasSynced = node.data !== undefined && node.data.replicationId === pass.primary?.data?.replicationId;
+  return hasOtherStandby && isNewStandby(pass, node) && !hasSynced && !delaysPrograms(group, node);
 }
 
 /** The way to give data up would stay among the events, long after the host has answered. */

@@ -137,6 +137,8 @@ test('a third node that is still joining puts no failover at risk, unless the pr
   assert.equal(atRisk({ ct102: joining }), false);
   assert.equal(atRisk({ ct102: { redis } }), true);
   assert.equal(atRisk({ ct101: joining }), true);
+  const hasSynced = replicaOf('ct100', { link: 'down', replicationLogin: 'wrong' });
+  assert.equal(atRisk({ ct102: { ...joining, redis: hasSynced } }), true);
   assert.equal(atRisk({ ct102: { ...joining, redis: { ...redis, otherAgent: true } } }), true);
   assert.equal(atRisk({ ct102: { ...joining, host: { state: 'unusable', detail: 'Unknown key.' } } }), true);
 });
