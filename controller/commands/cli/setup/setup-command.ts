@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../../../crd/spec/policy-spec.ts';
+import { firstFew } from '../../../../reconcilers/facts/outside-text.ts';
 import { implicitSettings, imposedSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type SurveyOptions, settingsAt } from '../../operations/survey/survey.ts';
@@ -180,13 +181,16 @@ async function setUpAgain(first: Session, group: string, made: readonly Listed[]
 
 function resumeStep(spec: FailoverGroupSpec): Listed {
   const seconds = leaseSecondsOf(spec);
+  // The AOF has an entry of its own.
+  const settings = Object.keys(spec.redis.config).filter((name) => name !== 'appendonly');
   const cost = `Writes stop if the primary loses both standby and controller for ${seconds} s.`;
   return {
     on: 'every node',
-    summary: "Show the controller's plan for Redis, and resume the group",
+    summary: "Check the controller's plan for Redis, and resume the group",
     details: imposedSettings.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
     brief: [
       "Manage Redis's replication settings, and add ACL users for the replicas",
+      ...(settings.length > 0 ? [`Apply spec.redis.config: ${firstFew(settings)}`] : []),
       ...(seconds > 0 ? [cost] : []),
     ],
   };
