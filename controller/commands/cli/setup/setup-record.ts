@@ -27,6 +27,8 @@ const schema = z.object({
   nodes: z.array(node).optional(),
   /** The primary when teardown stopped the controller. */
   lastPrimary: z.string().optional(),
+  /** The programs that were held then. */
+  held: z.array(z.string()).optional(),
   /** That teardown has ended a password rotation, so the file with the new password must stay. */
   keepsPassword: z.boolean().optional(),
 });

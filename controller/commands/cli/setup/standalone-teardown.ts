@@ -32,7 +32,7 @@ import {
 import { copyToFile } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { inspectNodes } from './node-changes.ts';
-import { localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
+import { heldPrograms, localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
 import { checkReleasable, checkRotation, type Releasable, releaseRedis } from './release-redis.ts';
 import { hasSystemd } from './service.ts';
 import {
@@ -81,7 +81,8 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
     );
     const advice: string[] = [];
     const settings: SetupRecord['settings'] = {};
-    const removal = { ...leaving, record: emptyRecord, resets: async () => settings };
+    const record = { ...emptyRecord, held: heldPrograms(group, status) };
+    const removal = { ...leaving, record, resets: async () => settings };
     const release = async (access: GroupAccess): Promise<void> => {
       const options = { hasController: leaving.hasController, warn: (one: string) => advice.push(one) };
       for (const { name, data } of await releaseRedis(access, status, options))
@@ -142,7 +143,7 @@ async function findLeaving(choice: GroupChoice & Pick<ChangeFlags, 'dryRun'>): P
   const path = database === undefined ? choice.file : resolve(stateDir ?? '.');
   const hidden = await interruptedAt(path, choice.group);
   if (hidden !== undefined)
-    return usingGroup({ file: hidden }, async (access) => {
+    return usingGroup({ file: hidden, stateDir }, async (access) => {
       const [{ group }, file] = [access, hidden.slice(0, -removingSuffix.length)];
       const found = await checkReleasable(access, (await readRecordedStatus(file, stateDir, group)).status);
       const isStored = database !== undefined;

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { implicitSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
+import type { GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
 import { deleteState } from '../../access/file/file-access.ts';
@@ -23,7 +24,7 @@ import { checkGoneFromGit } from './git/git-plan.ts';
 import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes } from './node-changes.ts';
-import { localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
+import { heldPrograms, localRemovals, nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
 import {
   checkReleasable,
   checkRotation,
@@ -79,10 +80,10 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       otherGroups: node.otherGroups.filter(isPreviousName),
     }));
     const names = [group.metadata.name, ...new Set(nodes.flatMap(({ otherGroups }) => otherGroups))];
-    const removal = {
-      ...found,
-      record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
-    };
+    const record = joinedRecord(await Promise.all(names.map((name) => readRecord(name))));
+    // An interrupted teardown has deleted the requests, so only its record still has the holds.
+    const held = unfinishedTeardown() === undefined ? await heldNow(choiceOf(found)) : record.held;
+    const removal = { ...found, record: { ...record, held } };
     const resets = async () => ((await readRecord(group.metadata.name)) ?? removal.record).settings;
     // Clean up nodes that have left the spec, unless an interrupted teardown has done so (its file ends in .removing).
     const removed = await nodeRemovals(
@@ -123,6 +124,9 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     );
   });
 }
+
+const heldNow = (choice: GroupChoice): Promise<string[]> =>
+  usingGroup(choice, async (access) => heldPrograms(access.group, (await access.record()).status));
 
 /**
  * Plans to stop following Git if this is the last group. Otherwise checks that the repository no longer has the group.
@@ -171,6 +175,12 @@ function releaseGroup(removal: Teardown, { notes, revokesPassword }: RotationPla
       if (existsSync(file)) {
         if ((await primaryOrBlocker({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
+        const newlyHeld = (await heldNow({ file, stateDir })).find((unit) => !record.held?.includes(unit));
+        if (newlyHeld !== undefined)
+          throw new UnderstudyError(
+            'EditFailed',
+            `${newlyHeld} has been held since the plan was made. Nothing was removed.`,
+          );
         const { originals, warnings } = await restoreRedis({ file, stateDir }, record.settings);
         for (const message of warnings) report(message);
         // Where there is SSH, the uninstaller turns the resync guard off.
