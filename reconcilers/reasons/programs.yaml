@@ -111,7 +111,7 @@ reasons:
   GateUnproven:
     severity: info
     meaning: "A `standby: Warm` program has not been seen to read its gate, so it is cold."
-    remedy: Restart it on the primary, with `hold` and `release`. It must [read its gate](../programs.md#warm-standby), which a container [needs passed in](../programs.md#programs-in-containers).
+    remedy: Restart it on the primary, with `hold` and `release`. It must [read its gate](../programs.md#warm-standby). A container first needs [the gate passed in, and `--cgroup-parent=UNIT.slice`](../programs.md#programs-in-containers).
     advice: judgement
     repaired:
       partly: watches the gate, and makes the program warm after its next start

@@ -8,6 +8,7 @@ import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
+import { containerGuide } from '../facts/programs/container-faults.ts';
 import { gateFaultFor, gateFaultOn, mayWarmUp } from '../facts/programs/gate-proofs.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { warmUpError } from '../facts/programs/loading.ts';
@@ -70,6 +71,13 @@ function gateFault(group: GroupFacts, node: NodeFacts, { name }: UnitView): Find
   });
 }
 
+/** A probe does not say whether a program runs in a container, so every unproven gate gets this hint. */
+function containerHint(unit: string): string {
+  // A slice's name cannot contain @.
+  const slice = unit.includes('@') ? 'a unit that is no template' : `--cgroup-parent=${unit}.slice`;
+  return `A program in a container first needs its gate passed in and, under systemd, ${slice}: see ${containerGuide}.`;
+}
+
 /** A program that is cold without a fault on this node. */
 function unprovenGate(group: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
   const { status } = group;
@@ -82,7 +90,7 @@ function unprovenGate(group: GroupFacts, node: NodeFacts, unit: UnitView): Findi
     reason: Reason.GateUnproven,
     subject: name,
     fact: `${name} is cold, because it has not been seen to read its gate ${since}.`,
-    why: `It becomes warm when it starts on the primary and reads its gate there. ${gateGuide}`,
+    why: `It becomes warm when it starts on the primary and reads its gate there. ${gateGuide} ${containerHint(name)}`,
     step: say`Unless it is still loading, ${howToProve(group, name, fault)}`,
   });
 }

@@ -75,6 +75,14 @@ test('a program is cold until it has read its gate on the primary, and status sa
   assert.equal(messageOf(group, 'GateUnproven'), '');
 });
 
+test('status says what a container needs, before it advises a restart that would not help without that', async () => {
+  const message = messageOf(await newlyWarm(), 'GateUnproven');
+  assert.match(
+    message,
+    new RegExp(`container.*--cgroup-parent=${bot}.slice.*#programs-in-containers.*restart it`),
+  );
+});
+
 test('a program without its gate line is never started on a standby, and a switchover starts it cold', async () => {
   const group = await newlyWarm({ gateAfterMs: never });
   await restart(group, 'a');
