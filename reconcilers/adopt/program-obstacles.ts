@@ -2,12 +2,12 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { WithFix } from '../doctor/doctor-finding.ts';
 import type { Finding } from '../reasons.ts';
 import {
+  clientsOn,
   type FoundProgram,
   foundPrograms,
-  hasUntiedBridgedClient,
   isNoProgram,
   isSingleton,
-  serviceOf,
+  untiedContainers,
   usageOf,
 } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
@@ -81,15 +81,16 @@ const checksOf = (program: FoundProgram): readonly ProgramCheck[] =>
 
 /** Reports Redis clients that belong to no system service, such as those in a login session or a container. */
 const unitlessPrograms = (hosts: readonly SurveyedHost[]): Finding[] =>
-  hosts.flatMap((host) =>
-    [
-      ...new Set(host.programs.filter((one) => serviceOf(one) === undefined).map(({ place }) => place)),
-      ...(hasUntiedBridgedClient(host) ? ['a container behind a bridge'] : []),
-    ].map((place) => ({
-      reason: 'no-service',
-      message: `A program on ${host.name} uses Redis and is no service of the system (${place}). Nobody can move it with the primary. Make it a service, if it must run exactly once.`,
-    })),
-  );
+  hosts.flatMap((host) => {
+    const processes = clientsOn(host).filter(
+      (one) => one.service === undefined && one.container === undefined,
+    );
+    const messages = [...new Set(processes.map(({ place }) => place))].map(
+      (place) =>
+        `A program on ${host.name} uses Redis and is no service of the system (${place}). Nobody can move it with the primary. Make it a service, if it must run exactly once.`,
+    );
+    return [...messages, ...untiedContainers(host)].map((message) => ({ reason: 'no-service', message }));
+  });
 
 function externalClients(hosts: readonly SurveyedHost[]): Finding[] {
   const hostAddresses = new Set(hosts.map(({ address }) => address));

@@ -1,4 +1,5 @@
-import { isLocal, type SurveyedHost, type SurveyedProgram } from './surveyed-host.ts';
+import { containerGuide } from '../facts/programs/container-faults.ts';
+import { isLocal, type SurveyedContainer, type SurveyedHost, type SurveyedProgram } from './surveyed-host.ts';
 
 const isRedisOrUnderstudy = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   unit.startsWith('understudy') || hosts.some(({ redis }) => redis?.unit === unit);
@@ -28,18 +29,68 @@ export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly 
  * The system service that the program belongs to, which for a container is the one that its slice is named
  * after. undefined for a login session, another container or a user service.
  */
-export const serviceOf = ({ place }: SurveyedProgram): string | undefined =>
+export const serviceOf = ({ place }: Pick<SurveyedProgram, 'place'>): string | undefined =>
   /^(?:\/(?!user\.slice)[^/]*)*\/([^/]+\.service)(?:\.slice)?(?:\/|$)/.exec(place)?.[1];
 
-/** Of a container behind a bridge only the address is known, so a tied container on that host may explain it. */
-export const hasUntiedBridgedClient = ({ redis }: SurveyedHost): boolean =>
-  (redis?.bridged ?? []).filter((at) => redis?.clients.includes(at)).length > (redis?.tied?.length ?? 0);
+/** The service that has started the container. If several match it, only the operator can say which one. */
+function ownerOf(container: SurveyedContainer, host: SurveyedHost): string | undefined {
+  const owners = container.owners.filter((unit) => !isNoProgram(unit) && unit !== host.redis?.unit);
+  const named = owners.find((unit) => host.named?.includes(unit));
+  return serviceOf(container) ?? named ?? (owners.length === 1 ? owners[0] : undefined);
+}
 
-/** True if a container that is tied to no unit uses Redis. */
-export const hasUntiedContainer = (host: SurveyedHost): boolean =>
-  host.programs.some(
-    (one) => serviceOf(one) === undefined && /\/(docker|libpod|nerdctl)[-/_]/.test(one.place),
-  ) || hasUntiedBridgedClient(host);
+/** A process or a container that is connected to Redis. */
+export interface RedisClient {
+  /** Its cgroup, if that is known. */
+  readonly place?: string;
+  /** The Redis address that it uses. Unknown behind a bridge. */
+  readonly peer?: string;
+  readonly service: string | undefined;
+  /** If it is in a container: the name of that, or else its ID or address. */
+  readonly container: string | undefined;
+}
+
+function processClient(program: SurveyedProgram, host: SurveyedHost): RedisClient {
+  const container = host.containers?.find(({ id }) => program.place.includes(id));
+  const shortId = /\/(?:docker|libpod|nerdctl)[-/_](?:\w+-)?(\w{1,12})/.exec(program.place)?.[1];
+  return {
+    ...program,
+    service: serviceOf(program) ?? (container && ownerOf(container, host)),
+    container: container?.name ?? shortId,
+  };
+}
+
+/** The connections of a container behind a bridge are hidden, so only its address shows that it uses Redis. */
+function bridgedClients(host: SurveyedHost): RedisClient[] {
+  const { redis, containers = [] } = host;
+  const isClient = (address: string): boolean => redis?.clients.includes(address) === true;
+  const listed = containers.filter(({ addresses }) => addresses.some(isClient));
+  const unlisted = (redis?.bridged ?? []).filter(
+    (at) => isClient(at) && !listed.some(({ addresses }) => addresses.includes(at)),
+  );
+  // A container in a slice may explain an address that no engine has listed.
+  const unexplained = unlisted.length > (redis?.tied?.length ?? 0) ? unlisted : [];
+  return [
+    ...listed.map((one) => ({ service: ownerOf(one, host), container: one.name })),
+    ...unexplained.map((at) => ({ service: undefined, container: `at ${at}` })),
+  ];
+}
+
+export const clientsOn = (host: SurveyedHost): readonly RedisClient[] => [
+  ...host.programs.map((program) => processClient(program, host)),
+  ...bridgedClients(host),
+];
+
+/** Returns a message for each container that uses Redis and is tied to no unit. */
+export function untiedContainers(host: SurveyedHost): string[] {
+  const names = clientsOn(host).flatMap(
+    ({ service, container }) => (service === undefined && container) || [],
+  );
+  return [...new Set(names)].map(
+    (name) =>
+      `The container ${name} on ${host.name} uses Redis and is tied to no unit, so it will not move with the primary. If it must run exactly once, add the unit that starts it with setup --unit UNIT. If it has none, or that unit is listed already, see ${containerGuide}.`,
+  );
+}
 
 /** A service that uses Redis, and its state on each host. */
 export interface FoundProgram {
@@ -60,12 +111,9 @@ export interface FoundProgram {
 export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundProgram[] {
   const timerOrService = (service: string): string =>
     hosts.flatMap(({ timers }) => timers?.[service] ?? [])[0] ?? service;
-  const connected = hosts.flatMap(({ programs }) =>
-    programs.flatMap((program) => {
-      const service = serviceOf(program);
-      return service === undefined ? [] : [{ unit: timerOrService(service), peer: program.peer }];
-    }),
-  );
+  const connected = hosts
+    .flatMap(clientsOn)
+    .flatMap(({ service, peer }) => (service === undefined ? [] : [{ unit: timerOrService(service), peer }]));
   const startedAfterRedis = hosts.flatMap(({ redis }) => redis?.after ?? []).map(timerOrService);
   // The slice is there for Understudy alone, and the connections of a container behind a bridge are hidden.
   const tied = hosts.flatMap(({ redis }) => redis?.tied ?? []).map(timerOrService);
@@ -78,7 +126,7 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
     unit,
     on: hosts.filter(({ units }) => units[unit]?.isActive === true),
     missingOn: hosts.filter(({ units }) => units[unit]?.isThere !== true),
-    peers: connections.get(unit)?.map(({ peer }) => peer) ?? (tied.includes(unit) ? [] : undefined),
+    peers: connections.get(unit)?.flatMap(({ peer }) => peer ?? []) ?? (tied.includes(unit) ? [] : undefined),
     isNamed: named.includes(unit),
   }));
 }

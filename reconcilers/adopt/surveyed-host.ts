@@ -8,6 +8,18 @@ export interface SurveyedProgram {
   readonly peer: string;
 }
 
+/** A running container, as its engine lists it. */
+export interface SurveyedContainer {
+  readonly id: string;
+  readonly name: string;
+  /** Its cgroup. */
+  readonly place: string;
+  /** Its addresses behind a bridge. */
+  readonly addresses: readonly string[];
+  /** The services whose commands match it. */
+  readonly owners: readonly string[];
+}
+
 export interface SurveyedInfo {
   /** `Redis 7.0.15`, `Valkey 8.1.1`. */
   readonly version?: string;
@@ -76,6 +88,7 @@ export interface SurveyedHost {
   /** The units of other failover agents, which may also move the primary. */
   readonly agents: readonly string[];
   readonly programs: readonly SurveyedProgram[];
+  readonly containers?: readonly SurveyedContainer[];
   readonly units: Readonly<Record<string, SurveyedUnit>>;
   /** The units that the operator has named as programs. */
   readonly named?: readonly string[] | undefined;

@@ -125,8 +125,8 @@ reasons:
   no-service:
     severity: warning
     setup: warns
-    meaning: A program uses Redis but is not a system service, so it cannot move with the primary.
-    remedy: If it must run exactly once, make it a service.
+    meaning: A program or a container uses Redis but is tied to no system service, so it cannot move with the primary.
+    remedy: If it must run exactly once, make it a service, or name the unit that starts its container with `setup --unit UNIT`.
     repaired: { ground: reach }
   outside-clients:
     severity: warning

@@ -305,7 +305,7 @@ export const catalogue = {
   "fixed-address": {"severity":"warning","setup":"warns","step":"Point it at 127.0.0.1."},
   "on-standby": {"severity":"warning","step":"Move it to the primary."},
   "not-connected": {"severity":"warning","setup":"warns","step":"If it must run exactly once, add it to spec.units, or name it with setup --unit UNIT."},
-  "no-service": {"severity":"warning","setup":"warns","step":"If it must run exactly once, make it a service."},
+  "no-service": {"severity":"warning","setup":"warns","step":"If it must run exactly once, make it a service, or name the unit that starts its container with setup --unit UNIT."},
   "outside-clients": {"severity":"warning","setup":"warns"},
   "Converged": {},
   "PrimaryAlive": {},

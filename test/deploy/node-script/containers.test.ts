@@ -1,9 +1,29 @@
 import assert from 'node:assert/strict';
+import { chmod } from 'node:fs/promises';
+import { join } from 'node:path';
 import { it } from 'node:test';
 import { group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
 const bot = 'bot.service';
+
+const listed = (id: string, name: string, pid: number): string =>
+  [id, `/${name}`, pid, 'no', '', '', 'bot', ...Array(12).fill('')].join('@;@');
+const engine = `#!/bin/sh
+case $* in
+  ps*) echo c1 c2 ;;
+  *@\\;@*) printf '%s\\n' '${listed('c1', 'alpha', 7)}' '${listed('c2', 'stray', 8)}' ;;
+  *c2) printf '%s\\n' 'c1 /alpha 7 172.17.0.2' 'c2 /stray 8 ' ;;
+  *c1) echo 'c1 /alpha 7 172.17.0.2' ;;
+esac`;
+/** The job of a timer starts the container stray, which does not make that its own. */
+const services = `#!/bin/sh
+case $* in
+  list-units*) printf '%s loaded active\\n' bot.service job.service web.service ;;
+  *TriggeredBy*job*) echo job.timer ;;
+  *ExecStart*bot*) echo 'ExecStart=/usr/bin/docker run -d --name alpha bot' ;;
+  *ExecStart*job*) echo 'ExecStart=/usr/bin/docker start stray' ;;
+esac`;
 
 onShells('containers in a slice', (stage) => {
   it("a program is seen to wait in its unit's slice", async () => {
@@ -33,5 +53,25 @@ onShells('containers in a slice', (stage) => {
     await stage().command('ip', '#!/bin/sh\necho 172.17.0.2 dev docker0 STALE; echo 192.0.2.1 dev br0 STALE');
     const { stdout } = await stage().survey(['containers']);
     assert.equal(stdout, 'tied a-b.service\nafter job.service\nbridged 172.17.0.2\n');
+  });
+
+  it('the survey names every container, and the service that has started it without a slice', async () => {
+    await stage().put('root/proc/5/comm', 'dockerd\n');
+    await stage().put('root/proc/6/comm', 'containerd-shim\n');
+    await stage().put('root/proc/7/cgroup', '0::/system.slice/docker-c1.scope\n');
+    await stage().put('root/proc/7/stat', '7 (bot) S 6\n');
+    await stage().put('root/usr/bin/docker', engine);
+    await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
+    await stage().command('systemctl', services);
+    const { stdout, stderr } = await stage().survey(['container_owners', 'redis.service', '6379']);
+    assert.equal(stderr, '');
+    assert.deepEqual(
+      new Set(stdout.trim().split('\n')),
+      new Set([
+        'container c1 alpha /system.slice/docker-c1.scope 172.17.0.2',
+        'container c2 stray /',
+        'owner c1 bot.service',
+      ]),
+    );
   });
 });

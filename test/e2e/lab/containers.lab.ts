@@ -130,7 +130,7 @@ test('setup finds the programs that follow the recipe, and does not call the gro
   const text = await understudy(`setup ${nodes.join(' ')} --name bots --yes`);
   await on(first, 'docker rm -f stray');
   assert.deepEqual(parse(await on(controller, `cat ${file}`)).spec.units, specUnits({}));
-  assert.match(text, /A container on ct100 uses Redis and is tied to no unit/);
+  assert.match(text, /The container stray on ct100 uses Redis and is tied to no unit/);
   assert.doesNotMatch(text, /is protected/);
 });
 

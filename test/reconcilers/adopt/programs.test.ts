@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { programObstacles } from '../../../reconcilers/adopt/program-obstacles.ts';
 import {
   doubtfulPrograms,
   foundPrograms,
-  hasUntiedContainer,
   isSingleton,
+  untiedContainers,
 } from '../../../reconcilers/adopt/programs.ts';
 import type { SurveyedHost, SurveyedRedis, SurveyedUnit } from '../../../reconcilers/adopt/surveyed-host.ts';
 
@@ -33,6 +34,14 @@ const host = (places: readonly string[], redis: Partial<SurveyedRedis> = {}): Su
 });
 const behindBridge = { clients: ['172.17.0.2'], bridged: ['172.17.0.2', '172.17.0.3'] };
 
+/** Adds what the engine says of the container 1f. */
+const startedBy = (owners: readonly string[], surveyed: SurveyedHost, place = '/'): SurveyedHost => ({
+  ...surveyed,
+  containers: [{ id: '1f', name: 'alpha-bot-1', place, addresses: ['172.17.0.2'], owners }],
+});
+const plain = host(['/system.slice/docker-1f.scope/container']);
+const twoUnits = ['other.service', bot];
+
 const cases: readonly [string, SurveyedHost, boolean][] = [
   ['in its slice', host([`/my.slice/${bot}.slice/docker-1f.scope`]), true],
   ['in its slice below the engine', host([`/system.slice/containerd.service/${bot}.slice/1f`]), true],
@@ -40,19 +49,46 @@ const cases: readonly [string, SurveyedHost, boolean][] = [
   ['without a slice', host(['/system.slice/docker-1f.scope']), false],
   ['without a slice on cgroup v1', host(['/docker/1f']), false],
   ['without a slice and behind a bridge', host([], behindBridge), false],
+  ['that a unit has started', startedBy([bot], plain), true],
+  ['that a unit has started behind a bridge', startedBy([bot], host([], behindBridge)), true],
+  ['that only its slice ties', startedBy([], host([], behindBridge), `/${bot}.slice/docker-1f.scope`), true],
+  ['that no unit has started', startedBy([], plain), false],
+  ['that cron has started', startedBy(['cron.service'], plain), false],
+  ['that two units match', startedBy(twoUnits, plain), false],
+  ['that two units match, of which one is named', startedBy(twoUnits, { ...plain, named: [bot] }), true],
 ];
 for (const [where, surveyed, isTied] of cases)
   test(`a container ${where} is ${isTied ? 'the program of its unit' : 'left out, and known to be'}`, () => {
     const found = foundPrograms([surveyed]).filter(isSingleton);
     assert.deepEqual(
-      [found.map(({ unit }) => unit), hasUntiedContainer(surveyed)],
+      [found.map(({ unit }) => unit), untiedContainers(surveyed).length > 0],
       [isTied ? [bot] : [], !isTied],
     );
   });
 
 test('neither a login session nor a container that does not use Redis counts as left out', () => {
-  assert.ok(!hasUntiedContainer(host(['/user.slice/session-1.scope'], { bridged: ['172.17.0.2'] })));
+  assert.deepEqual(untiedContainers(host(['/user.slice/session-1.scope'], { bridged: ['172.17.0.2'] })), []);
 });
+
+test('a unit is no program for a container that does not use Redis', () => {
+  assert.deepEqual(foundPrograms([startedBy([bot], host([]))]), []);
+});
+
+test("nothing is said of a container that is a unit's", () => {
+  assert.deepEqual(programObstacles([startedBy([bot], plain)]), []);
+});
+
+const names: readonly [string, SurveyedHost][] = [
+  ['alpha-bot-1', startedBy([], plain)],
+  ['1f', plain],
+  ['at 172.17.0.2', host([], behindBridge)],
+];
+for (const [name, surveyed] of names)
+  test(`the warning about the untied container ${name} names it, and the option that lists its unit`, () => {
+    const messages = programObstacles([surveyed]).map(({ message }) => message);
+    assert.equal(messages.length, 1);
+    assert.match(messages.join(), new RegExp(`^The container ${name} on a .* --unit UNIT`));
+  });
 
 const idle: SurveyedUnit = { isThere: true, isActive: false, startsAtBoot: false };
 const afterRedis = (unit: string, state: Partial<SurveyedUnit>): SurveyedHost => ({

@@ -3,11 +3,10 @@ import { basename } from 'node:path';
 import { formatProblem, parseFailoverGroup } from '../../../../crd/parse.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
-import { doubtfulPrograms, hasUntiedContainer } from '../../../../reconcilers/adopt/programs.ts';
+import { doubtfulPrograms, untiedContainers } from '../../../../reconcilers/adopt/programs.ts';
 import { type SurveyedHost, tlsFilesOf } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { containerGuide } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { flagOf, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import { Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
 import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts';
@@ -53,7 +52,7 @@ export interface DraftedGroup extends ServiceGroup {
   readonly draft?: string;
   /** The hosts that the draft was made from. */
   readonly hosts?: readonly SurveyedHost[];
-  /** A message for each host with a container that uses Redis, but is not among the draft's programs. */
+  /** A message for each container that uses Redis, but is not among the draft's programs. */
   readonly leftOut?: readonly string[];
 }
 
@@ -101,7 +100,7 @@ export async function newGroup(
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines, tls: flags });
   const drafted = await finishDraft(name, withAnswers(text, { ...answers, listed: [] }), options, flags);
-  return { ...drafted, hosts, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
+  return { ...drafted, hosts, leftOut: hosts.flatMap(untiedContainers) };
 }
 
 /** Throws UnderstudyError for a file outside the service's reach. A copy that setup made would miss the renewals. */
@@ -116,9 +115,6 @@ function checkServiceCanRead(flags: SetupFlags): void {
     );
   }
 }
-
-const untiedContainerText = ({ name }: SurveyedHost): string =>
-  `A container on ${name} uses Redis and is tied to no unit, so it will not move with the primary. If it must run exactly once, see ${containerGuide}.`;
 
 const noLeaseMessage =
   'This machine is one of the two nodes, so the group gets no lease unless it has programs. With one, the loss of this machine would stop the writes on the other.';

@@ -4,6 +4,7 @@ import { dnsLabel } from '../../../../crd/field-formats.ts';
 import { foundPrograms, isSentinelLink } from '../../../../reconcilers/adopt/programs.ts';
 import {
   hasTlsFiles,
+  type SurveyedContainer,
   type SurveyedHost,
   type SurveyedRedis,
   type SurveyedUnit,
@@ -137,14 +138,17 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
       ),
     );
     const unit = host.redis?.unit || 'redis-server.service';
-    const [programs, exam] = await Promise.all([
+    const ownerArgs = [unit, String(host.redis?.port ?? '-'), ...(inspection.named ?? [])];
+    const [programs, exam, containers] = await Promise.all([
       ask(inspection, place, node, { verb: 'clients', args: ['adopt', ...ports] }),
       ask(inspection, place, node, { verb: 'examine', args: ['adopt', unit, ...peers.keys()] }),
+      ask(inspection, place, script, { verb: 'container_owners', args: ownerArgs }),
     ]);
     return {
       ...(usesTls && (await tryTls(host, await nameOf(host, place), tls))),
       named: inspection.named,
       cutOffFrom: cutOffFrom(exam.lines, peers),
+      containers: containersOf(containers),
       programs: connectedPrograms(programs.lines).filter(({ own }) => !isSentinelLink(own, host, baseHosts)),
     };
   });
@@ -291,6 +295,12 @@ const redisOf = (output: ScriptOutput, port: number): SurveyedRedis => ({
   ignoresRequirepass: output.one('requirepass') === 'ignored',
   lacksStartHook: output.one('start-hook') === 'impossible',
 });
+
+const containersOf = (output: ScriptOutput): SurveyedContainer[] =>
+  Object.entries(output.named('container')).map(([id, line]) => {
+    const [name = '', place = '', ...addresses] = line.split(' ');
+    return { id, name, place, addresses, owners: output.all(`owner ${id}`) };
+  });
 
 /** Strips the port from HOST:PORT, and the brackets from an IPv6 address. */
 function addressOf(endpoint: string): string {
