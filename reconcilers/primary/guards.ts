@@ -24,6 +24,7 @@ import { isStale } from './stale-primary.ts';
 import { type Move, whyNotReady, windowHoldsUntil } from './standby-readiness.ts';
 import {
   checksFailed,
+  lossyFailover,
   manualMode,
   retryingLater,
   unprovedStop,
@@ -100,7 +101,11 @@ export function whyNotFailOver(
   if (finding === undefined) return undefined;
   const needsForce = finding.reason === Reason.WaitingForReplica && windowHoldsUntil(group) !== undefined;
   const command = understudy(group, 'switchover', to.name, ...(needsForce ? ['--force'] : []));
-  return worded(finding, say`To fail over now, run: ${command}`);
+  const mayLackWrites = from.data === undefined && to.recorded?.inSync === false;
+  return worded(
+    finding,
+    mayLackWrites ? lossyFailover(from, to, command) : say`To fail over now, run: ${command}`,
+  );
 }
 
 const backoffHasEnded: Check<Move> = ({ group, to }) => {
@@ -163,6 +168,7 @@ export const switchoverWaits: readonly (string | undefined)[] = [
   Reason.WaitingForSnapshot,
   Reason.WaitingForCatchUp,
   Reason.WaitingForPrograms,
+  Reason.WaitingForRestart,
   Reason.WaitingForWindow,
 ];
 

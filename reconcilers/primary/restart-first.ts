@@ -50,7 +50,7 @@ export interface RestartWait {
 
 /** Returns the wait for a restart of the dead primary, or undefined if the failover need not wait for one. */
 export function waitForRestart(failure: Failure): RestartWait | undefined {
-  const { group, from, to, analysis } = failure;
+  const { group, from, to, analysis, mayFailOver } = failure;
   const { status, now, wall } = group;
   if (group.spec.paused) return undefined;
   if (from.data !== undefined || to.replica === undefined || isDataAccepted(group, to.name)) return undefined;
@@ -72,7 +72,7 @@ export function waitForRestart(failure: Failure): RestartWait | undefined {
   const blocked = worded({
     reason: Reason.WaitingForRestart,
     fact: `${from.name} has failed, and its files ${lossWording[loss]} that ${to.name} lacks.`,
-    why: `A restart would keep them, so the failover waits up to ${restartMs / 1000} s for one.`,
+    why: `A restart would keep them${mayFailOver ? `, so the failover waits up to ${restartMs / 1000} s for one` : ''}.`,
     more: say`To give them up and fail over now, run: ${acceptDataOf(group, to.name)}`,
     retryInMs,
   });

@@ -1,5 +1,6 @@
 /** The wording of what decide-primary.ts and guards.ts find. */
 
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { joined, say } from '../facts/advice.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
@@ -85,6 +86,14 @@ export const manualMode: Finding = {
   reason: Reason.FailoverIsManual,
   message: 'failover.mode is Manual, so a failover waits until a person asks for it.',
 };
+
+/** Continues the reason why a failover waits, if the standby was behind when the primary failed. */
+export const lossyFailover = (from: NodeFacts, to: NodeFacts, command: Remedy): Advice =>
+  worded({
+    why: `${to.name} was not in sync, so it may lack writes.`,
+    step: `Bring Redis on ${from.name} back.`,
+    more: say`To give up those writes and fail over now, run: ${command}`,
+  });
 
 export const retryingLater = ({ wall }: GroupFacts, failed: NonNullable<Status['failedAttempt']>): Finding =>
   worded({

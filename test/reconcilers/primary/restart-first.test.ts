@@ -84,6 +84,20 @@ test('with mode Manual, a hung primary is not stopped', async () => {
   assert.equal(group.world.get('a').incarnation, incarnation);
 });
 
+test('with mode Manual, status does not advise a failover to a standby that lacks writes', async () => {
+  const group = await cutOffGroup({ hasHosts: false });
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  const obstacle = (reason: string) =>
+    group.status.findings?.find((one) => one.reason === reason && one.condition === 'PrimaryAvailable');
+  crash(group);
+  await runLoop(group, 15);
+  assert.equal(obstacle('WaitingForRestart')?.why, 'A restart would keep them.');
+  await runLoop(group, 30);
+  const { why, step, more } = obstacle('FailoverIsManual') ?? assert.fail();
+  assert.match(`${why} ${step}`, /^b was not in sync.* Bring Redis on a back/);
+  assert.match(more ?? '', /understudy switchover b$/);
+});
+
 test('a crash during a pause gets its restart once the group is resumed', async () => {
   const group = await cutOffGroup();
   group.edit({ paused: true });

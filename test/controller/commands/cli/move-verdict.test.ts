@@ -116,3 +116,8 @@ test('a move to a node that refuses writes has failed', () => {
   assert.equal(moveVerdict(before, { ...moved, outage }, 'b')?.kind, 'failed');
   assert.equal(moveVerdict(before, moved, 'b')?.kind, 'done');
 });
+
+test('a move that waits for a restart of the old primary is not refused, since it goes on by itself', () => {
+  const conditions = [condition('PrimaryAsRequested', 'False', 'WaitingForRestart')];
+  assert.equal(moveVerdict(before, { ...before, observedGeneration: 4, conditions }, 'b'), undefined);
+});
