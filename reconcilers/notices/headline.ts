@@ -27,6 +27,8 @@ const isOutage: Test = (one) => one.severity === 'critical' && !isLatent(one) &&
 const isFailedProgram: Test = ({ reason }) => reason === Reason.ProgramFailed;
 /** This can last for hours, so it must not hide a fault. */
 const waitsForWindow: Test = ({ reason }) => reason === Reason.WaitingForWindow;
+/** The operator's own choice always stands, so it must not hide a fault either. */
+const isManualMode: Test = ({ reason }) => reason === Reason.FailoverIsManual;
 const isProgress: Test = ({ reason, severity }) => severity === 'info' && reason.endsWith('InProgress');
 
 /** A change of primary does not wait for these: they are its cause, its result, or concern a later move. */
@@ -43,8 +45,9 @@ const ranks: readonly Test[] = [
   ({ reason }) => reason === Reason.ProgramsOverlapped,
   (one) => one.condition === 'PrimaryAsRequested' && !hasMoved(one.reason) && !waitsForWindow(one),
   ({ severity }) => severity === 'critical',
-  ({ condition }) => condition === 'FailoverReady',
-  ({ severity }) => severity === 'warning',
+  (one) => one.condition === 'FailoverReady' && !isManualMode(one),
+  (one) => one.severity === 'warning' && !isManualMode(one),
+  isManualMode,
   ({ reason }) => unreadyReasons.includes(reason),
   ({ condition }) => condition !== undefined,
 ];

@@ -28,7 +28,7 @@ const causeTexts: Readonly<Record<string, (node: string) => string>> = {
   [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
   [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
   [Reason.PrimaryHung]: (node) => `Redis on ${node} hung`,
-  [Reason.PrimaryHostDown]: (node) => `the machine of ${node} was unreachable`,
+  [Reason.PrimaryHostDown]: (node) => `${node} was unreachable`,
   [Reason.PrimaryNotAnswering]: (node) => `Redis on ${node} did not answer`,
   [Reason.PrimaryIsolated]: (node) => `${node} was cut off`,
   [Reason.PrimaryUnreachable]: (node) => `nobody could reach ${node}`,

@@ -27,6 +27,9 @@ export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Adoption: Reason.AdoptionInProgress,
 };
 
+export const isChangeInProgress = ({ reason }: { readonly reason: string }): boolean =>
+  Object.values(inProgress).some((one) => one === reason);
+
 /** Sets the subject of a blocking finding to the node under which other checks report it, so that it is listed once. */
 export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
   if (blocked === undefined || blocked.subject !== undefined) return blocked;

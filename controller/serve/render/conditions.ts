@@ -7,6 +7,7 @@ import { worded } from '../../../reconcilers/facts/wording.ts';
 import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { sortedFindings, toReportedFinding } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
+import { isChangeInProgress } from '../../../reconcilers/report/primary-as-requested.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
 
@@ -22,8 +23,11 @@ export function healthOf(view: GroupView): GroupHealth {
   const isRecordNeeded = controllerRunning && isOwnPass !== true;
   const status = isRecordNeeded ? currentStatus(recorded, decision.status, now) : decision.status;
   const unrecorded = [...controllerFindings(view), ...storeFindings(view.recordProblem, view.leaderProblem)];
+  const health = healthFrom(status, unrecorded, now);
   // Use the stored transition: the one in a CLI command's own decision may never be carried out.
-  return { ...healthFrom(status, unrecorded, now), transition: recorded.transition };
+  const { transition } = recorded;
+  const findings = health.findings.filter((one) => transition !== undefined || !isChangeInProgress(one));
+  return { ...health, findings, transition };
 }
 
 /** Like `healthOf`, but from the recorded status alone, without a probe. */

@@ -1,7 +1,7 @@
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { hasMoved, Reason } from '../../../reconcilers/reasons.ts';
-import { inProgress } from '../../../reconcilers/report/primary-as-requested.ts';
+import { isChangeInProgress } from '../../../reconcilers/report/primary-as-requested.ts';
 import type { GroupHealth } from './conditions.ts';
 
 type Test = (finding: ReportedFinding, health: GroupHealth) => boolean;
@@ -21,8 +21,7 @@ const quietFindings: readonly Test[] = [
   // The standby has to be back before a failback, and it has a finding of its own until then.
   ({ reason }, health) => hasMoved(reason) && lacksStandby(health),
   // The open change has its own section.
-  ({ reason }, { transition }) =>
-    transition !== undefined && Object.values(inProgress).some((one) => one === reason),
+  (finding, { transition }) => transition !== undefined && isChangeInProgress(finding),
 ];
 
 /** The findings that `status` lists without --verbose. */

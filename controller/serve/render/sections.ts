@@ -169,7 +169,9 @@ const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
 
 /** Describes a recent outage, unless it was part of the last change of primary. */
 function outageLines(recorded: Status, now: number): string[] {
-  const { outage, lastTransition: last } = recorded;
+  const { outage, lastTransition: last, findings = [] } = recorded;
+  // Without a controller, a new outage is not on record.
+  if (findings.some(({ condition }) => condition === 'PrimaryAvailable')) return [];
   const description = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
   const isRecent = now - Date.parse(outage?.endTime ?? '') < recentMs;
   return description !== undefined && isRecent ? [`${description.title}. ${description.text}`] : [];

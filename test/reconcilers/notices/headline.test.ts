@@ -184,3 +184,12 @@ test('writes are said to be down, and not that they may be, if the primary is se
   assert.match(headline([stale])?.message ?? '', /^Writes may be down/);
   assert.match(headline([stale, refuses])?.message ?? '', /^Writes are down/);
 });
+
+test('lost writes come before the standing note that a failover is manual', () => {
+  const manual = finding(Reason.FailoverIsManual, worded({ fact: 'It is manual.' }), {
+    condition: 'FailoverReady',
+  });
+  const lost = finding(Reason.DataPreserved, worded({ fact: 'Keys are missing.' }), { severity: 'warning' });
+  assert.match(headline([manual, lost])?.message ?? '', /Keys are missing/);
+  assert.match(headline([manual])?.message ?? '', /a failover is at risk\. It is manual/);
+});

@@ -129,7 +129,7 @@ test('what was lost is told with how sure it is, and a failover without loss is 
       severity: 'warning',
       reason: 'FailoverCompleted',
       message:
-        'Failover a → b, because the machine of a was unreachable. Completed in epoch 2. Up to about 70 bytes of writes may be lost (estimate).',
+        'Failover a → b, because a was unreachable. Completed in epoch 2. Up to about 70 bytes of writes may be lost (estimate).',
     },
   ]);
   const lossless = { ...record, lostBytes: 0, lostBytesExact: true };

@@ -6,7 +6,16 @@ import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { changeSections } from '../../../../controller/serve/render/sections.ts';
 import { statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
-import { ago, groupView, machine, now, primary, settledStatus } from '../../commands/cli/view-fixture.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
+import {
+  ago,
+  groupView,
+  machine,
+  now,
+  primary,
+  replicaOf,
+  settledStatus,
+} from '../../commands/cli/view-fixture.ts';
 
 const linesOf = (title: string, status: Status) =>
   changeSections(status, { now }).find((section) => section.title === title)?.lines ?? [];
@@ -140,4 +149,37 @@ test('status shows the last drill only if it has failed, also without a schedule
     return statusText(view, { columns: 200, paint: plainPaint }).includes('The verdict.');
   };
   assert.deepEqual([shows('Passed'), shows('Failed')], [false, true]);
+});
+
+test('without a controller, status claims no failover, and calls no outage over while the primary is down', () => {
+  const outage = {
+    cause: 'PrimaryHung',
+    startTime: ago(90),
+    detectionTime: ago(90),
+    writesStopTime: ago(90),
+    writesResumeTime: ago(80),
+    endTime: ago(80),
+  };
+  const view = groupView({
+    status: {
+      ...settledStatus,
+      outage,
+      primaryLastSeen: { replicationId: 'id-1', offset: 52_000, time: ago(1) },
+    },
+    nodes: [
+      {
+        name: 'ct100',
+        redis: { state: 'refused' },
+        host: { ...machine('stopped'), redisUnit: plainUnit('redis-server.service', 'failed') },
+      },
+      {
+        name: 'ct101',
+        redis: { ...replicaOf('10.92.3.27'), link: 'down', linkDownSeconds: 0 },
+        host: machine('stopped'),
+      },
+    ],
+    controllerRunning: false,
+  });
+  assert.equal(view.decision.verdict.change?.kind, 'Failover');
+  assert.doesNotMatch(statusText(view, { columns: 200, paint: plainPaint }), /taking over|outage is over/);
 });

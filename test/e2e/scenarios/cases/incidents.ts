@@ -88,7 +88,7 @@ export const incidents: readonly Scenario<'deb'>[] = [
       await Promise.all([lab.heal(primary), lab.heal('hypervisor')]);
     },
     counts: [3],
-    story: /the machine of ct\d+ was unreachable/,
+    story: /because ct\d+ was unreachable/,
     mayLose: true,
   }),
   incident({
