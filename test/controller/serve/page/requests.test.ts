@@ -19,6 +19,15 @@ test('a failover is called a failover, with its loss, even if its dialog began a
   await stage.b.call('CONFIG', 'SET', 'masterauth', 'wrong');
   await stage.a.call('CLIENT', 'KILL', 'TYPE', 'replica');
   await stage.a.call('SET', 'unreplicated', 'x'.repeat(20_000));
+  // The link may show as down before a probe has seen that write.
+  await stage.a.withClient(async (client) => {
+    const monitor = await client.monitor();
+    let probes = 0;
+    monitor.on('monitor', (_, [name]) => {
+      if (name.toLowerCase() === 'info') probes += 1;
+    });
+    await stage.until('two more probes', () => probes >= 2 || undefined).finally(() => monitor.disconnect());
+  });
   await page.locator('.arrow.down').waitFor();
   await stage.a.kill();
   await stage.command('resume');
