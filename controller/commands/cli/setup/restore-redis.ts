@@ -3,6 +3,7 @@ import type { GroupFacts, NodeFacts } from '../../../../reconcilers/facts/group-
 import { restoredSettings } from '../../../../reconcilers/plan/settings/apply-imposed.ts';
 import { earlierSettingsOn, withEarlier } from '../../../../reconcilers/plan/settings/earlier-settings.ts';
 import { probeForRelease, restoreSettings } from '../../../loop/pass/release-nodes.ts';
+import { removeAllWatchdogs } from '../../../loop/pass/retire.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { usingGroup } from '../../access/open-group.ts';
 import { usingNodes } from '../../operations/connect-nodes.ts';
@@ -30,6 +31,8 @@ export function restoreRedis(choice: GroupChoice, atSetup: SettingsByNode): Prom
       const nodes = new Map(connected.map((node) => [node.name, node]));
       const group = await probeForRelease({ group: access.group, nodes, status }, Date.now());
       const originals = originalsForUninstaller(group, status, atSetup);
+      // An idle primary's lease rests on our frequent pings, and would expire before the uninstaller has its turn.
+      await removeAllWatchdogs(connected, status.epoch ?? 0);
       const warnings = await restoreSettings(group, nodes, 'released');
       return { originals, warnings };
     });
