@@ -105,8 +105,10 @@ test("the group's Redis outlasts a stop of the program in whose project it is", 
   assert.equal(await pid(), earlier);
 });
 
-test("a teardown gives the restart policies back on the primary, and names the standby's containers", async () => {
+test("a slow teardown keeps the programs, gives their policies back, and names the standby's containers", async () => {
   await untilProtected();
+  // Together, the uninstaller's reloads of systemd then outlast the lease.
+  await on(native, 'install -D /dev/stdin /etc/systemd/system-generators/slow', '#!/bin/sh\nsleep 7\n');
   const text = await understudy('teardown --yes');
   const working = ['/opt-bot-1 true always 0', '/opt-cache-1 true on-failure 3'];
   assert.deepEqual(await containersOn(native), working);
