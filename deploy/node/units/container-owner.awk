@@ -1,7 +1,7 @@
 # Matches a unit's commands with the containers that its engine lists, for container-record.sh.
 #
 # The input has these lines, in this order:
-#   #container FIELD@;@...               a running container (list_containers in engine.sh)
+#   #container FIELD@;@...               a container (inspect_containers in engine.sh)
 #   #own LINE, #taken LINE              a recorded container of this unit, or of another
 #   #elsewhere ID                       a container whose process is not on this machine
 #   ...                                 the lines of container-redis.awk

@@ -1,8 +1,8 @@
 # Records the containers that a unit has started, and stops them. A container is a child of its engine, so the end of
 # a unit's processes says nothing about it (docs/design/containers.md).
 #
-# The local host runs this file with only cgroups.sh, engine.sh, container-redis.sh, restart-policies.sh and
-# containers.sh. The caller must have turned off globbing with `set -f`.
+# The local host runs this file with only cgroups.sh, engine.sh, container-redis.sh, restart-policies.sh,
+# container-restarts.sh and containers.sh. The caller must have turned off globbing with `set -f`.
 #
 # Reads: $root, and $record, the unit's folder, with these files:
 #   clients     the commands of the clients that were seen since the engine's last answer
@@ -13,6 +13,7 @@
 #   redis       the lines "#group-redis" for container-redis.awk
 #   programs    the IDs of the containers that its main process runs
 #   gateless    exists if those cannot find the unit's gate
+#   restarts    the restarts of its program (container-restarts.sh)
 #   doubt       "KIND [NAME]", if a kill of the recorded processes may not end the program
 #   open        exists until the engine has confirmed that the stopped unit has no container
 
@@ -81,21 +82,25 @@ with_record() { # COMMAND...; if it fails, $why may have the reason
 # Updates the record from the engine's answer, and returns 1 without one. STATE is that of the unit: "working" if it
 # should run its containers, "down" if it has no process, and otherwise "busy".
 track_containers() { # STATE [MAINPID]
-  local commands listed found up
-  [ "$1" = working ] || rm -f "$record/gateless"
+  local commands listed found up restarted='' program_exit=''
+  [ "$1" = working ] || rm -f "$record/gateless" "$record/restarts"
   # A stop may add to `clients` meanwhile.
   [ ! -e "$record/clients" ] || { mv -f "$record/clients" "$record/taken" && cat "$record/taken" >>"$record/pending"; }
   commands=$(sort -u "$record/pending" 2>/dev/null)
   listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
+  if [ "$1" = working ] && restart_containers "$listed" "$commands" "${2:-0}"; then
+    listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
+  fi
   found=$(match_containers "$listed" "$commands" "$@") || return 1
   printf '%s\n' "$found" | grep '^#group-redis ' >"$record/redis"
   printf '%s\n' "$found" | sed -n 's/^#program //p' >"$record/programs"
   found=$(printf '%s\n' "$found" | grep '^[^#]' | while read -r line; do adopt_container $line; done)
-  found=$(keep_containers "$1" "$found" | sed '/^#/d')
+  found=$(keep_containers "$found" "$restarted" | sed '/^#/d')
   read -r up _ <"$root/proc/uptime"
   note_history "$found" "$commands" "${up%.*}"
   printf '%s' "${found:+$found
 }" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
+  [ -z "$program_exit" ] || count_restart "$program_exit"
   # A client without a container may still be downloading its image.
   if [ -n "$found" ] || [ -z "$commands" ]; then
     { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
@@ -183,19 +188,26 @@ adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
   elif [ "$4" != no ]; then
     take_policy "$1" "$3" "$4" || doubt=' restarts'
   fi
-  is_container_process "$2" "$1" || doubt=' remote'
+  is_container_process "$2" "$1" || has_just_exited "$1" || doubt=' remote'
   echo "$1 $2 $3$doubt"
 }
+# An engine lists a container for a moment after its process has exited.
+has_just_exited() { # ID
+  sleep 0.3
+  [ "$(ask_engine 3 container inspect --format '{{.State.Running}}' "$1")" = false ]
+}
 
-# Prints FOUND, and the recorded containers that the engine has not listed but that must stay.
-keep_containers() { # STATE FOUND
-  local id pid name doubt _
-  [ -z "$2" ] || printf '%s\n' "$2"
-  [ ! -e "$record/containers" ] || while read -r id pid name doubt _; do
-    case $2 in *"$id "*) continue ;; esac
-    if is_container_process "$pid" "$id" || { [ "$1$doubt" = working ] && restart_by_policy "$id" "$name"; }; then
-      echo "$id $pid $name"
-    fi
+# Prints FOUND, and the containers that the engine has not listed but that must stay: those that were just restarted, and
+# the recorded ones whose process lives.
+keep_containers() { # FOUND RESTARTED
+  local id pid name _
+  [ -z "$1" ] || printf '%s\n' "$1"
+  printf '%s' "$2" | while read -r id pid name; do
+    case $1 in *"$id "*) ;; *) echo "$id $pid $name" ;; esac
+  done
+  [ ! -e "$record/containers" ] || while read -r id pid name _; do
+    case $1$2 in *"$id "*) continue ;; esac
+    ! is_container_process "$pid" "$id" || echo "$id $pid $name"
   done <"$record/containers"
 }
 
@@ -204,6 +216,7 @@ end_containers() {
   local ids pids='' doubt='' name='' _
   why=''
   [ -e "$record/open" ] || return 0
+  stop_restarted
   if track_containers down && ids=$(awk '$4 != "shared" && $4 != "redis" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
     ask_engine 4 stop -t 1 $ids >/dev/null
     # An engine may refuse this only while the container runs.

@@ -3,7 +3,8 @@
 # once for each of its starts, in the background.
 #
 # Reads: $root, $run, $lib, and $mains (probe/states.sh).
-# Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]" and "gateless-container INDEX".
+# Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]", "gateless-container INDEX" and
+#   "restarted-container INDEX up|down COUNT CODE STARTED FINISHED" (container-restarts.sh).
 
 has_engine() {
   local folder name
@@ -48,8 +49,23 @@ look_at_containers() { # REDISUNIT UNIT...
       ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
       [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
+      [ "$service" != "$unit" ] || report_restarts $n
     done
   done
+}
+# The processes show at once whether the program is down again, while the engine is asked with a backoff.
+report_restarts() { # INDEX
+  local restarts pids state=down
+  { read -r restarts <"$record/restarts"; } 2>/dev/null || return 0
+  # A container in doubt may run without a process on this machine.
+  if [ -e "$record/doubt" ] || unit_processes "$real"; then state=up; fi
+  container_lines="${container_lines}restarted-container $1 $state $restarts$newline"
+}
+# A start resets the count, as it does systemd's own.
+forget_restarts() { # UNIT
+  local real
+  real_name "$1"
+  [ ! -e "$run/containers/$real/restarts" ] || rm -f "$run/containers/$real/restarts" "$run/tracked-$real"
 }
 is_tracking_due() { # UNIT MAINPID
   local pids clients state seen='' changed=0 due=0 now="${up%.*}"
@@ -59,6 +75,8 @@ is_tracking_due() { # UNIT MAINPID
   recorded_processes "$record"
   state="$2,$clients,$pids,"
   [ ! -e "$run/permits/$1" ] || state=${state}permitted
+  # The next answer may already remove a new doubt.
+  [ ! -e "$record/doubt" ] || state=$state,doubt
   { read -r changed due seen <"$run/tracked-$real"; } 2>/dev/null
   if [ "$state" != "$seen" ]; then changed=$now; elif [ ! -e "$record/open" ] || [ "$now" -lt "$due" ]; then return 1; fi
   due=$((now - changed < 30 ? 2 * now - changed + 1 : now + 30))

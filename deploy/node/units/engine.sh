@@ -82,7 +82,18 @@ ask_engine() { # SECONDS ARGUMENT...
 # Prints a line for each running container, with the fields that container-owner.awk reads. Returns 137 if the engine
 # hangs.
 list_containers() {
-  local ids listed format='' field _
+  local ids listed _
+  # The second command fails if a container is removed between the two.
+  for _ in 1 2 3; do
+    ids=$(ask_engine 3 ps --quiet --no-trunc) || return
+    [ -n "$ids" ] || return 0
+    listed=$(inspect_containers $ids)
+    case $? in 0) printf '%s\n' "$listed" && return 0 ;; 137) return 137 ;; esac
+  done
+  return 1
+}
+inspect_containers() { # ID...
+  local format='' field
   for field in .ID .Name .State.Pid .HostConfig.RestartPolicy.Name 'json .Created' 'json .State.StartedAt' .Config.Image \
     'json .Config.Cmd' 'json .Config.Env' 'json .HostConfig.Binds' 'json .ExecIDs' .Path; do
     format="$format{{$field}}@;@"
@@ -91,14 +102,7 @@ list_containers() {
     format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@;@"
   done
   format="$format{{json .NetworkSettings.Ports}}@;@{{.HostConfig.RestartPolicy.MaximumRetryCount}}@;@"
-  # The second command fails if a container is removed between the two.
-  for _ in 1 2 3; do
-    ids=$(ask_engine 3 ps --quiet --no-trunc) || return
-    [ -n "$ids" ] || return 0
-    listed=$(ask_engine 3 container inspect --format "$format" $ids)
-    case $? in 0) printf '%s\n' "$listed" && return 0 ;; 137) return 137 ;; esac
-  done
-  return 1
+  ask_engine 3 container inspect --format "$format" "$@"
 }
 
 # Prints what this machine's processes show about the LISTED containers, for container-owner.awk.

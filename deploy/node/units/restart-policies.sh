@@ -15,13 +15,6 @@ read_policy() { # ID NAME: $policy
 return_policy() { # ID NAME: $policy
   read_policy "$@" && ask_engine 3 update --restart="$policy" "$1" >/dev/null && rm -f "$policies/$2"
 }
-restart_by_policy() { # ID NAME
-  local policy code
-  read_policy "$@" || return 1
-  code=$(ask_engine 3 container inspect --format '{{.State.ExitCode}}' "$1") || return 1
-  [ "${policy%:*} $code" != 'on-failure 0' ] || return 1
-  ask_engine 3 start "$1" >/dev/null || :
-}
 
 # For an uninstallation, and only for a unit that works on this node: at the next boot, the engine would start the
 # container of any other beside its working copy. Prints a line for each container, and returns 0.

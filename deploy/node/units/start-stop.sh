@@ -1,7 +1,7 @@
 # Starts and stops units.
 
 permit() { # UNIT
-  forget_exit "$1" && { [ -d "$run/permits" ] || mkdir -p "$run/permits"; } || return 1
+  forget_exit "$1" && forget_restarts "$1" && { [ -d "$run/permits" ] || mkdir -p "$run/permits"; } || return 1
   true >"$run/permits/$1" || mv "$run/spare-$1" "$run/permits/$1"
 } 2>/dev/null
 withdraw() { # UNIT...

@@ -13,6 +13,7 @@ export async function containerScript(call: string): Promise<string> {
     'units/engine.sh',
     'units/container-redis.sh',
     'units/restart-policies.sh',
+    'units/container-restarts.sh',
     'units/container-record.sh',
     'units/containers.sh',
   ].map(assemblePart);
@@ -37,4 +38,24 @@ export function withContainerDoubt(view: UnitView, doubt: string | undefined, is
   const marked = doubt === undefined ? view : { ...view, isUncontained: true };
   if (mayRun(view) || (doubt === undefined && !isRunning)) return marked;
   return { ...marked, state: 'stopping', endedAs: view.state === 'failed' ? 'failed' : 'stopped' };
+}
+
+/**
+ * Adds the host's restarts of a detached program to its unit's view, as systemd would show its own. `report` is
+ * `up|down COUNT CODE STARTED FINISHED`. A program that is down is `starting`, since the host will restart it until the
+ * unit is stopped.
+ */
+export function withContainerRestarts(view: UnitView, report: string | undefined): UnitView {
+  const [, state, count, code, started = '', finished = ''] =
+    /^(up|down) (\d{1,9}) (-?\d+) (\S+) (\S+)$/.exec(report ?? '') ?? [];
+  if (state === undefined || view.state !== 'running') return view;
+  const result = code === '0' ? 'success' : 'exit-code';
+  // An engine may date an immediate exit before the start.
+  const ranSeconds = Math.max(0, Date.parse(finished) - Date.parse(started)) / 1000;
+  return {
+    ...view,
+    restarts: view.restarts + Number(count),
+    lastExit: { result, isOwn: true, ...(Number.isFinite(ranSeconds) && { ranSeconds }) },
+    ...(state === 'down' && { state: 'starting', result, endedSeconds: 0 }),
+  };
 }

@@ -2,7 +2,7 @@ import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { listedCopies, parseIndexLine } from '../../../ports/files/copy-index.ts';
 import { splitAt } from '../../../ports/files/split-at.ts';
-import { withContainerDoubt } from './container-report.ts';
+import { withContainerDoubt, withContainerRestarts } from './container-report.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, redisUnitView, timerView } from './unit-show.ts';
@@ -59,8 +59,10 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     const gate = gateStates.find((state) => lines.includes(`gate ${index} ${state}`));
     if (view === undefined) return view;
     const doubt = lines.find((line) => line.startsWith(`container ${index} `));
+    const prefix = `restarted-container ${index} `;
+    const restarts = lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
     return {
-      ...withContainerDoubt(view, doubt),
+      ...withContainerDoubt(withContainerRestarts(view, restarts), doubt),
       ...(lines.includes(`gateless-container ${index}`) ? { lacksGateVariable: true } : {}),
       ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
