@@ -42,6 +42,7 @@ main() {
       need_units "$@"
       allow_units "$@"
       expect_own_redis
+      policies=$lib/restart-policies
       tell_containers "$@"
       ;;
     reach) tell_reached 1 "$@" ;;

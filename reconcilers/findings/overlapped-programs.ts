@@ -75,7 +75,7 @@ function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at }:
     subject: node,
     until: stampSecond(wall, now + retentionMs),
     fact: `${units.join(', ')} may have run on both ${node} and ${primary} at about ${stampSecond(wall, at)}.`,
-    why: 'Possible causes: a frozen machine resumed, a start by hand, or a warm program that ignores its gate.',
+    why: 'Possible causes: a frozen machine resumed, a start by hand, a container that its engine started by a restart policy, or a warm program that ignores its gate.',
     step: 'Check the logs of all programs on both nodes for work that was done twice.',
   });
 }

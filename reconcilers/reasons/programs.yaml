@@ -21,7 +21,7 @@ reasons:
       fully: stops them
   ProgramsOverlapped:
     title: A program may have run twice
-    meaning: A program ran on another node while it also ran on the primary, for example after a frozen machine resumed. The warning stays for an hour.
+    meaning: A program ran on another node while it also ran on the primary, for example after a frozen machine resumed, or an engine started a container by its restart policy. The warning stays for an hour.
     remedy: Check the logs of all programs on both nodes for work that was done twice.
     repaired: { ground: over }
   UnitsStarting:

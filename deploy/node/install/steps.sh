@@ -86,6 +86,8 @@ guard_all() { # REDISUNIT DATADIR UNIT...
   [ "$(in_conf warm)" = "$(wanted_warm)" ] || { put_conf "$(wanted_warm)" "$@" && label "$conf"; }
   unlock_group
   put_handover
+  # A guard does not keep an engine from starting a container.
+  sh "$root$script" take-policies "$group" "$@" </dev/null
   rm -f "$root$conf.begun"
 }
 

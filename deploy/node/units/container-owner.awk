@@ -15,7 +15,8 @@
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
 # do so, and "replaced" if a later run has started its successor. "#program ID" marks what the main process itself runs.
-# With task=first_call it prints the first command that runs something in a container instead.
+# With task=first_call it prints the first command that runs something in a container instead. For task=stopped, see
+# container-stopped.awk.
 
 BEGIN {
   # Seconds. Both clocks are cut to whole seconds.
@@ -42,11 +43,11 @@ $1 == "#client" {
   next
 }
 /^#(Pre|Main|Post)$/ { phase = $0; source = phase == "#Main" ? "main" : "script"; next }
-$1 == "#script" { source = "script"; next }
+$1 == "#script" { source = "script"; script = $2; next }
 NF > 0 {
   # systemd shows the program's path before its arguments.
   sub(/^[{] path=[^;]*; argv\[\]=/, "")
-  lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase
+  lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase; scripts[line_count] = script
   text = text " " plain($0)
 }
 
@@ -54,9 +55,11 @@ END {
   gsub(/[=:]-?/, " & ", text)
   began = unit_began; project = ""; folder = unit_folder
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
-  for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; read_line(lines[l]) }
+  for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; script = scripts[l]; read_line(lines[l]) }
   find_candidates()
+  if (task == "stopped") { print_stopped(); exit }
   for (c = 1; c <= count; c++) {
+    if (is_leftover(c)) continue
     if (is_followed[c] && is_started[c]) owned[id[c]] = 1
     if (id[c] in owned || id[c] in recorded) {
       redis = foreign_redis(c)
@@ -70,6 +73,11 @@ END {
 function own(c) {
   owned[id[c]] = 1
   if (is_main_call()) is_program[c] = 1
+}
+# True for an exited container that this run has not started, such as a service of another Compose profile. Its policy may
+# have been taken while it was stopped, which is no reason to restart it.
+function is_leftover(c) {
+  return state == "working" && pid[c] == 0 && policy[c] == "no" && !(id[c] in recorded) && !is_since(started[c], unit_began)
 }
 function is_main_call() { return source == "main" || (source == "client" && client_began == main_began) }
 # True for a container of an earlier run, if this run has started another like it. A name would have prevented that.
@@ -89,7 +97,7 @@ function read_container(line,    field, c) {
   gsub(/[^A-Za-z0-9_.-]/, "", name[c])
   policy[c] = field[4] ~ /^(always|unless-stopped|on-failure)$/ ? field[4] : "no"
   if (policy[c] == "on-failure" && field[19] + 0 > 0) policy[c] = policy[c] ":" field[19] + 0
-  published[c] = plain(field[18])
+  published[c] = plain(field[18]); bindings[c] = plain(field[20])
   created[c] = seconds_of(field[5]); started[c] = seconds_of(field[6])
   image[c] = short_image(field[7]); arguments[c] = field[8] == "null" ? "" : plain(field[8])
   settings[c] = " " plain(field[9] " " field[10]); execs[c] = field[11] == "null" ? "" : plain(field[11])
@@ -148,7 +156,8 @@ function read_call(program,    at, is_compose, verb, c) {
     if (verb !~ /^(run|create|up|start|attach|exec)$/ || has_printed++) return
     sub(/-.*/, "", program)
     print program, words(first, at)
-  } else if (program == "conmon") {
+  } else if (task == "stopped") match_stopped(is_compose, verb, at)
+  else if (program == "conmon") {
     for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) own(c)
   } else if (is_compose) match_compose(verb, at)
   else if (verb ~ /^(run|create)$/) match_new(at + 1)
@@ -186,8 +195,9 @@ function is_of_this_run(c) {
 }
 function is_new(c) { return is_since(created[c], began) && !(id[c] in taken) && (source == "client" || (created[c] < window_end && is_of_this_run(c))) }
 
+function is_attaching(verb, at) { return verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/) }
 function match_existing(verb, at, c,    is_attached) {
-  is_attached = verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/)
+  is_attached = is_attaching(verb, at)
   if (source == "main" && is_attached) is_run_by_unit[c] = 1
   if (source == "client") {
     if (verb == "exec") enter(c)
@@ -247,25 +257,30 @@ function is_assigned(value) {
   return has_word(text, "= " value) || has_word(text, ":- " value)
 }
 
-function match_compose(verb, at,    c, is_attached, has_services, is_chosen, i) {
+function match_compose(verb, at,    c, is_attached) {
   if (verb !~ /^(up|run|start|exec|logs|wait)$/) return
   is_attached = verb != "start" && words(at, last) !~ / (-d|--detach|--wait)( |$)/
   for (c = 1; c <= count; c++) {
-    if (service[c] == "" || is_one_off[c] != (verb == "run") || !is_in_project(c, at)) continue
-    has_services = is_chosen = 0
-    for (i = at + 1; i <= last; i++) {
-      if (word[i] ~ up_values || word[i] ~ /^(--timeout|--wait-timeout|--pull|-n|--tail|--since)$/ || (word[i] == "-t" && verb == "up")) i++
-      else if (word[i] !~ /^[-$]/) { has_services = 1; is_chosen = is_chosen || word[i] == service[c] }
-    }
-    if (has_services && !is_chosen) continue
+    if (service[c] == "" || is_one_off[c] != (verb == "run") || !is_in_project(c, at) || !is_chosen(c, verb, at)) continue
     if (verb ~ /^(logs|wait)$/) is_followed[c] = is_followed[c] || source == "client"
     else if (verb == "exec") { if (source == "client") enter(c) }
     else if (verb == "run") { if (is_new(c) && created[c] < began + start_window) own(c) }
     else if (source == "client" ? is_attached : is_of_this_run(c)) own(c)
   }
 }
-# Compose labels a container with its project, the project's folder and its files. VERB_AT ends the options.
+# True if the command names the container's service, or none.
+function is_chosen(c, verb, at,    has_services) {
+  for (at++; at <= last; at++) {
+    if (word[at] ~ up_values || word[at] ~ /^(--timeout|--wait-timeout|--pull|-n|--tail|--since)$/ || (word[at] == "-t" && verb == "up")) at++
+    else if (word[at] == service[c]) return 1
+    else if (word[at] !~ /^[-$]/) has_services = 1
+  }
+  return !has_services
+}
+# Compose labels a container with its project, the project's folder and its files. VERB_AT ends the options. Sets
+# is_folder_guessed if the command itself does not lead to the project.
 function is_in_project(c, verb_at,    whole, file, wanted, place) {
+  is_folder_guessed = 0
   whole = last; last = verb_at
   file = option(first, "-f", "--file"); wanted = option(first, "-p", "--project-name")
   place = option(first, "--project-directory", "--project-directory")
@@ -277,6 +292,7 @@ function is_in_project(c, verb_at,    whole, file, wanted, place) {
   if (resolved(place) == folders[c] "/") return 1
   # Without a file, Compose searches the parent folders too. A script may change its folder first.
   if (source == "client") return file place == "" && index(folder, folders[c] "/") == 1 && !has_project_in(folder)
+  is_folder_guessed = 1
   return has_word(text, folders[c]) || index(text, " " folders[c] "/") > 0
 }
 function has_project_in(place,    c) {

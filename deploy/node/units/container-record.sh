@@ -2,7 +2,7 @@
 # a unit's processes says nothing about it (docs/design/containers.md).
 #
 # The local host runs this file with only cgroups.sh, engine.sh, container-redis.sh, restart-policies.sh,
-# container-restarts.sh and containers.sh. The caller must have turned off globbing with `set -f`.
+# container-restarts.sh, stopped-containers.sh and containers.sh. The caller must have turned off globbing with `set -f`.
 #
 # Reads: $root, and $record, the unit's folder, with these files:
 #   clients     the commands of the clients that were seen since the engine's last answer
@@ -19,6 +19,7 @@
 
 container_owner() {
   cat "$parts/units/container-redis.awk"
+  cat "$parts/units/container-stopped.awk"
   cat "$parts/units/container-owner.awk"
 }
 open_record() { { [ -d "$record" ] || mkdir -p "$record"; } && true >"$record/open"; }
@@ -109,9 +110,10 @@ track_containers() { # STATE [MAINPID]
   [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open" "$record/history"
   note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"
 }
-# Prints the output of container-owner.awk, and changes nothing.
+# Prints the output of container-owner.awk, and changes nothing. The STATE "stopped" selects that task.
 match_containers() { # LISTED COMMANDS STATE [MAINPID]
-  local up main_began
+  local up main_began task=''
+  [ "$3" != stopped ] || task=stopped
   read -r up _ <"$root/proc/uptime"
   main_began=$(sed 's/.*) //' "$root/proc/${4:-0}/stat" 2>/dev/null | cut -d' ' -f20)
   {
@@ -121,7 +123,8 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
     list_recorded
     cat "$record/redis" "$record/history" "$record/declared"
     printf '%s\n' "$2"
-  } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" "$(container_owner)"
+  } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" \
+    -v task="$task" "$(container_owner)"
 }
 # The number of names is limited, since each container without a name gets a new one.
 note_history() { # FOUND COMMANDS UPTIME

@@ -43,7 +43,7 @@ list_exited() { # LISTED IS_DOWN
   [ "$2" = no ] || ids="$ids $(ask_engine 3 ps --quiet --no-trunc --filter status=exited --last 20)"
   ids=$(printf '%s\n' $ids | sort -u)
   # The engine describes the others even if one has been removed.
-  [ -z "$ids" ] || inspect_containers $ids
+  [ -z "$ids" ] || inspect_containers 3 $ids
 }
 
 # Prints "CODE STARTED FINISHED". Returns 1 unless the container has run and is not running.

@@ -1,6 +1,6 @@
 # Keeps the record of each unit's containers (container-record.sh) on a node with systemd: for probes, stops and the
 # watchdog. Nothing here starts a process on a machine without a container engine. With one, a unit's commands are read
-# once for each of its starts, in the background.
+# in the background: for each of its starts, and for each check of its stopped containers.
 #
 # Reads: $root, $run, $lib, and $mains (probe/states.sh).
 # Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]", "gateless-container INDEX" and
@@ -46,7 +46,8 @@ look_at_containers() { # REDISUNIT UNIT...
     ! is_timer "$unit" || recall_jobs "$unit"
     for service in $jobs; do
       enter_record "$service"
-      ! is_tracking_due "$unit" "$word" || detach track_beside_probes "$service" "$unit"
+      ! is_tracking_due "$unit" "$word" || detach beside_probes track_service "$service" "$unit"
+      ! is_policy_check_due "$unit" || detach beside_probes take_stopped_policies "$unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
       [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
       [ "$service" != "$unit" ] || report_restarts $n
@@ -84,12 +85,12 @@ is_tracking_due() { # UNIT MAINPID
 }
 
 # Probes have a raised priority, at which the engine's clients would compete with them and with Redis.
-track_beside_probes() { # SERVICE UNIT
+beside_probes() { # COMMAND...
   local self _
   # By exec: otherwise the shell keeps a copy of stdout, and the reply does not end.
   exec </dev/null >/dev/null 2>&1 9>&-
   read -r self _ </proc/self/stat && renice 0 -p "$self"
-  track_service "$@"
+  "$@"
 }
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
@@ -114,6 +115,28 @@ track_if_permitted() { # STATE UNIT MAINPID
   [ "$1" != working ] || [ -e "$run/permits/$2" ] || set -- busy "$2" "$3"
   track_containers "$1" "$3" || return 1
   [ "$1" != working ] || ! is_behind_gate "$2" || note_missing_gate
+}
+
+# No process shows that somebody has created or stopped a container. A unit that uses no engine may be changed to use one.
+is_policy_check_due() { # UNIT
+  local last='' seconds=300 now="${up%.*}"
+  ! is_timer "$1" || return 1
+  [ ! -e "$record/client" ] || seconds=30
+  { read -r last <"$run/policies-checked-$real"; } 2>/dev/null
+  [ -z "$last" ] || [ "$now" -ge $((last + seconds)) ] || return 1
+  note "policies-checked-$real" "$now"
+}
+# Prints a line for each container. A timer's job may start containers that are not its own.
+take_stopped_policies() { # UNIT...
+  local unit real record policies engine_path group_redis
+  has_engine || return 0
+  expect_own_redis
+  for unit; do
+    ! is_timer "$unit" || continue
+    enter_record "$unit"
+    each_stopped_container take_stopped_policy note_service "$unit" ||
+      echo "warning: the container engine of $unit does not answer. When it starts, it may start the unit's containers by their restart policies"
+  done
 }
 
 # True, with $why, if the unit is down while its program may still run in a container.

@@ -116,12 +116,17 @@ note_service() { # UNIT
   note_declared "$began" "$folder" "$text" "$variables" "$ids"
 }
 
-# Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers.
+# Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers. Also prints the
+# lines of tell_stopped_container.
 tell_containers() { # UNIT...
-  local unit fault engine_path
+  local unit fault record engine_path
   find_engine_path
   for unit; do
-    case $unit in *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;; esac
+    record=${run-}/containers/$unit
+    case $unit in
+      *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;;
+      *) each_stopped_container tell_stopped_container note_service "$unit" ;;
+    esac
     fault=$(container_fault "$unit" note_service "$unit")
     [ -z "$fault" ] || printf 'container %s %s\n' "$unit" "$fault"
   done

@@ -79,21 +79,23 @@ ask_engine() { # SECONDS ARGUMENT...
   } <"$record/client"
 } 2>/dev/null
 
-# Prints a line for each running container, with the fields that container-owner.awk reads. Returns 137 if the engine
-# hangs.
-list_containers() {
-  local ids listed _
+# Prints a line for each running container, or each that the options of `ps` select, with the fields that
+# container-owner.awk reads. Returns 137 if the engine hangs.
+list_containers() { # [SECONDS OPTION...]
+  local seconds="${1:-3}" ids listed _
+  [ $# = 0 ] || shift
   # The second command fails if a container is removed between the two.
   for _ in 1 2 3; do
-    ids=$(ask_engine 3 ps --quiet --no-trunc) || return
+    ids=$(ask_engine "$seconds" ps --quiet --no-trunc "$@") || return
     [ -n "$ids" ] || return 0
-    listed=$(inspect_containers $ids)
+    listed=$(inspect_containers "$seconds" $ids)
     case $? in 0) printf '%s\n' "$listed" && return 0 ;; 137) return 137 ;; esac
   done
   return 1
 }
-inspect_containers() { # ID...
-  local format='' field
+inspect_containers() { # SECONDS ID...
+  local seconds="$1" format='' field
+  shift
   for field in .ID .Name .State.Pid .HostConfig.RestartPolicy.Name 'json .Created' 'json .State.StartedAt' .Config.Image \
     'json .Config.Cmd' 'json .Config.Env' 'json .HostConfig.Binds' 'json .ExecIDs' .Path; do
     format="$format{{$field}}@;@"
@@ -102,7 +104,8 @@ inspect_containers() { # ID...
     format="$format{{index .Config.Labels \"com.docker.compose.$field\"}}@;@"
   done
   format="$format{{json .NetworkSettings.Ports}}@;@{{.HostConfig.RestartPolicy.MaximumRetryCount}}@;@"
-  ask_engine 3 container inspect --format "$format" "$@"
+  format="$format{{json .HostConfig.PortBindings}}@;@"
+  ask_engine "$seconds" container inspect --format "$format" "$@"
 }
 
 # Prints what this machine's processes show about the LISTED containers, for container-owner.awk.

@@ -1,4 +1,4 @@
-/** Explains why a host may be unable to stop the container of a program. */
+/** Explains why a host may be unable to stop the container of a program, or to keep it stopped. */
 
 /**
  * engine: it does not answer. remote: it is on another machine. shared: the unit runs its command in a container that
@@ -7,15 +7,28 @@
  */
 export const containerFaultKinds = ['engine', 'remote', 'shared', 'redis', 'script'] as const;
 
-export interface ContainerFault {
+export type ContainerFault = StopFault | StoppedContainer;
+
+interface StopFault {
   readonly unit: string;
   readonly kind: (typeof containerFaultKinds)[number];
+}
+
+/** A stopped container that still has a restart policy, by which its engine may start it. */
+export interface StoppedContainer {
+  readonly unit: string;
+  readonly kind: 'stopped';
+  readonly container: string;
+  /** The engine's client, and the options that select the engine. */
+  readonly client: readonly string[];
+  /** False if it may also be a service that the unit only uses, or the group's Redis. */
+  readonly isOwn: boolean;
 }
 
 export const containerGuide = 'docs/programs.md#programs-in-containers';
 
 /** The cause of each fault and its remedy, in whole sentences. */
-export const containerCauses: Readonly<Record<ContainerFault['kind'], string>> = {
+export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {
   engine:
     'Its engine does not answer, so the program would wait instead of moving. Start the engine, or repair its socket.',
   remote:

@@ -22,6 +22,7 @@ interface Container {
   readonly pid?: number;
   /** The address and port that the engine publishes. */
   readonly published?: readonly [string, number];
+  readonly policy?: string;
 }
 
 const idOf = (name: string): string => Buffer.from(name).toString('hex').padEnd(64, '0');
@@ -36,6 +37,7 @@ function listed(container: Container): string {
     execs,
     pid = 77,
     published,
+    policy = 'no',
   } = container;
   // Podman prints local time.
   const time = JSON.stringify(
@@ -48,7 +50,7 @@ function listed(container: Container): string {
     idOf(name),
     `/${name}`,
     pid,
-    'no',
+    policy,
     time,
     time,
     'localhost/bot:latest',
@@ -56,7 +58,8 @@ function listed(container: Container): string {
     command[0],
   ];
   const ports = { '6379/tcp': published && [{ HostIp: published[0], HostPort: String(published[1]) }] };
-  return `#container ${[...fields, ...compose, JSON.stringify(ports)].join('@;@')}@;@`;
+  const network = [JSON.stringify(pid === 0 ? {} : ports), 0, JSON.stringify(ports)];
+  return `#container ${[...fields, ...compose, ...network].join('@;@')}@;@`;
 }
 
 const client = (command: string): string => `#client ${began * 100} - /opt/bot/ ${command}`;
@@ -130,6 +133,14 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [{ ...a, since: 900 }],
     'a',
   ],
+  'an exited service that this run has not started': [
+    main('docker compose up -d'),
+    [
+      { ...older, folder: '/opt/bot', pid: 0 },
+      { ...b, folder: '/opt/bot', pid: 0 },
+    ],
+    'b',
+  ],
   'a helper in a script within the unit': [main('/bin/sh -c docker start a; exec bot'), [older], ''],
   "another node's container": [`${elsewhere}\n${main('docker run --name a bot')}`, [older], ''],
   'its own container on another machine': [`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'a'],
@@ -184,6 +195,51 @@ const redisCases: Readonly<Record<string, readonly [readonly string[], readonly 
   'a container that ExecStart= runs': [[onNetwork, main('docker run --name worker bot')], [worker], 'own'],
 };
 
+const up = main('docker compose up -d');
+const elsewhereInOpt = { name: 'c', folder: '/opt/other' };
+
+/** The unit's commands, the stopped containers, and those that are the unit's. A question mark stands for a doubt. */
+const stoppedCases: Readonly<Record<string, readonly [string, readonly Container[], string]>> = {
+  'a Compose project': [up, inProject, 'a b'],
+  'one service': [main('docker compose up b'), inProject, 'b'],
+  'no policy': [up, [{ ...worker, policy: 'no' }], ''],
+  'a project in a folder above': [
+    main('docker compose -f /opt/bot/compose.yaml up'),
+    [{ ...a, folder: '/opt' }],
+    '',
+  ],
+  'a script that changes its folder': [script('cd /opt/other', 'docker compose up'), [elsewhereInOpt], 'c'],
+  "a script in the project's folder": [
+    `${main('/opt/other/start.sh')}\n#script start.sh\ncd "$(dirname "$0")"\ndocker compose up`,
+    [elsewhereInOpt],
+    'c',
+  ],
+  "a file in another project's folder": [
+    script('cat /opt/other/key', 'docker compose up'),
+    [elsewhereInOpt],
+    'c?',
+  ],
+  "the unit's own start": [main('docker start a'), [a, b], 'a'],
+  'a script that starts or creates it': [script('docker start a || docker run -d --name a bot'), [a, b], 'a'],
+  'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'a? b'],
+  'a script that only starts it': [script('docker start a', 'docker logs a', 'exec bot'), [a, b], 'a?'],
+  'a script that follows it': [script('docker start a b', 'docker logs -f b'), [a, b], 'a? b'],
+  'a script that attaches': [script('docker start -a a'), [a], 'a'],
+  'a name whose policy was taken before': [`#had a\n${script('docker start a')}`, [a], 'a'],
+  'a script that only uses it': [
+    script('docker exec a dump', 'docker restart b', 'docker wait b'),
+    [a, b],
+    '',
+  ],
+  'no name': [script('docker run -d --restart always bot'), [a, { name: 'happy_bose' }], 'happy_bose'],
+  'no name, and no policy in the command': [script('docker run bot'), [{ name: 'happy_bose' }], ''],
+  "a cache beside the group's Redis": [[...native, up].join('\n'), [redis, worker], 'redis worker'],
+  "a Redis while the group's is down": [`${onNetwork}\n${up}`, [redis, worker], 'redis? worker'],
+  'a Redis beside another group': [`#expected 6379,6380 network 30\n#redis 30\n${up}`, [redis], 'redis?'],
+  "what has been the group's Redis": [`${onNetwork}\n#group-redis worker\n${up}`, [worker], ''],
+  "the group's port": [[...native, up].join('\n'), [{ ...worker, published: ['', 6379] }], ''],
+};
+
 for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
   /** Returns the fields of each line for a container. */
   function owned(commands: string, containers: readonly Container[], state = 'working'): string[][] {
@@ -193,11 +249,12 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const files = ['redis', 'owner'].map((part) =>
+    const files = ['redis', 'stopped', 'owner'].map((part) =>
       join(repository, `deploy/node/units/container-${part}.awk`),
     );
     const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];
-    const output = execFileSync(program, [...args, ...options], { input, encoding: 'utf8' });
+    const task = state === 'stopped' ? ['-v', 'task=stopped'] : [];
+    const output = execFileSync(program, [...args, ...task, ...options], { input, encoding: 'utf8' });
     return (output.match(/^[^#\n].*/gm) ?? []).map((line) => line.split(' '));
   }
 
@@ -207,6 +264,21 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
         owned(commands, containers)
           .map(([, , name]) => name)
           .join(' '),
+        expected,
+      );
+    });
+
+  for (const [what, [commands, containers, expected]] of Object.entries(stoppedCases))
+    test(`with ${what}, ${program} takes ${expected || 'none'} of the stopped containers for the unit's`, () => {
+      const stopped = containers.map((container) => ({
+        policy: 'always',
+        ...container,
+        since: -500,
+        pid: 0,
+      }));
+      const found = owned(commands, stopped, 'stopped');
+      assert.equal(
+        found.map(([, name, , verdict]) => (verdict === 'own' ? name : `${name}?`)).join(' '),
         expected,
       );
     });

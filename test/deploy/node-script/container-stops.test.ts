@@ -22,7 +22,7 @@ echo "$1" >>"$root/engine-calls"
 [ ! -e "$root/engine-is-down" ] || exit 1
 while [ -e "$root/engine-hangs" ]; do sleep 0.05; done
 case $1 in
-  ps) [ ! -e "$root/container" ] || echo ${id} ;;
+  ps) [ ! -e "$root/container" ] || { [ "$4" != --all ] && grep -q '@;@0@;@' "$root/container"; } || echo ${id} ;;
   container) cat "$root/container" ;;
   update) sed -i -E "s/@(always|no)@/@\${2#*=}@/" "$root/container" ;;
   stop) rm -rf "$root/container" "$root/proc/77" ;;
@@ -64,6 +64,22 @@ onShells("a unit's containers", (stage) => {
     assert.equal(await stage().get('root/container'), undefined);
     assert.equal((await probe())?.state, 'stopped');
     assert.equal(await faults(), null);
+  });
+
+  it('a stopped container loses its restart policy, also if it is created long after the first probe', async () => {
+    await define('/usr/bin/docker start -a bot');
+    await stage().unit(bot, 'inactive', { ExecStart: '{ path=x ; argv[]=/usr/bin/docker start -a bot ; }' });
+    const isTaken = async () => ((await stage().get('root/container')) ?? '').includes('@;@no@;@');
+    for (const uptime of [1000, 1031]) {
+      await stage().put('root/container', `${listed.replace('@77@', '@0@')}\n`);
+      await stage().uptime(uptime);
+      await probe();
+      await until('the policy is taken', isTaken);
+    }
+    assert.equal(
+      await stage().get(`root/var/lib/understudy/${group}/restart-policies/bot`),
+      `${id} always\n`,
+    );
   });
 
   it('a probe does not wait for the engine', async () => {

@@ -122,6 +122,24 @@ test('a restart of the unit ends the unnamed container that its killed client ha
 const stateOf = (name: string): string =>
   sh(`docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' ${name}`);
 
+test('a container that is created while its unit is down loses its restart policy', async (t) => {
+  const { host, connect, place } = await hostRunning(t, scripts['docker start -a']);
+  assert.deepEqual(await host.stopUnits([bot], 1), { kind: 'done' });
+  sh(`docker rm bot; docker create --name bot --restart unless-stopped ${program}`);
+  const next = connect();
+  t.after(() => next.close());
+  assert.deepEqual(await next.containerUnits([bot]), [
+    { unit: bot, kind: 'stopped', container: 'bot', client: ['docker'], isOwn: true },
+  ]);
+  await until(
+    'the policy is taken',
+    async () => (await next.observe()) && stateOf('bot') === 'false no',
+    slowly,
+  );
+  assert.match((await releaseContainers([place], false)).join(), /update --restart=unless-stopped bot$/);
+  assert.equal(stateOf('bystander'), 'true always');
+});
+
 test('a teardown gives the restart policy back on the primary, and only names it on a standby', async (t) => {
   const { host, place } = await hostRunning(
     t,

@@ -11,6 +11,18 @@ test('an engine that does not answer is reported with its unit and node', () => 
   assert.match(found.message, /engine does not answer/);
 });
 
+test('each stopped container with a restart policy is reported, with a command if its engine has one', () => {
+  const [doubt, own] = findings(
+    'stopped-container bot.service db doubt docker -H unix:///run/d.sock',
+    'stopped-container bot.service bot own podman',
+  );
+  assert.match(
+    doubt?.message ?? '',
+    /leaves it alone.* docker -H unix:\/\/\/run\/d.sock update --restart=no db$/,
+  );
+  assert.match(own?.message ?? '', /belongs to bot.service.* create it again without a restart policy\.$/);
+});
+
 test('faults that the controller does not know ask once for an update of the node script', () => {
   const [found, ...more] = findings('container bot.service untied b', 'container bot.service');
   assert.match(found?.message ?? '', /could run on two nodes. Update that script/);

@@ -24,6 +24,8 @@ const engines = ['docker', 'podman', 'nerdctl'];
 const clientName = /^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$/;
 /** The longest pause (ms) between two questions to the engine. */
 const maxBackoffMs = 30_000;
+/** The time (ms) between two checks of a unit's stopped containers, by whether the unit is known to use an engine. */
+const policyCheckMs = { withEngine: 30_000, withoutEngine: 300_000 };
 
 interface Tracking {
   /** The unit's state and processes. When they change, the engine is asked at once. */
@@ -44,6 +46,7 @@ export interface GroupRedis {
 export class ContainerRecords {
   readonly #tracked = new Map<string, Tracking>();
   readonly #underway = new Map<string, Promise<unknown>>();
+  readonly #policiesCheckedAt = new Map<string, number>();
   readonly #redis: () => GroupRedis;
 
   constructor(redis: () => GroupRedis) {
@@ -69,11 +72,21 @@ export class ContainerRecords {
         tracking.finally(() => this.#underway.delete(place.name)),
       );
     }
+    this.#checkPoliciesIfDue(place, now);
     if (!isOpen) return view;
     return {
       ...withContainerDoubt(view, readOrAbsent(join(folderOf(place), 'doubt')), pids.length > 0),
       ...(existsSync(join(folderOf(place), 'gateless')) ? { lacksGateVariable: true } : {}),
     };
+  }
+
+  #checkPoliciesIfDue(place: UnitPaths, now: number): void {
+    const elapsedMs = now - (this.#policiesCheckedAt.get(place.name) ?? Number.NEGATIVE_INFINITY);
+    if (elapsedMs < policyCheckMs.withEngine) return;
+    if (elapsedMs < policyCheckMs.withoutEngine && !existsSync(join(folderOf(place), 'client'))) return;
+    this.#policiesCheckedAt.set(place.name, now);
+    // The next check tries again, and `doctor` reports a policy that stays.
+    takeStoppedPolicies(place, this.#redis()).catch(() => {});
   }
 
   /** Stops a program's processes, and then its containers. Throws UnitDoesNotStop if one of them may still run. */
@@ -95,20 +108,18 @@ export class ContainerRecords {
     if (why !== '') throw new HostFault('UnitDoesNotStart', `${place.name} was not started: ${why}.`);
   }
 
-  /** Returns why a stop of the unit might not end its containers. It changes no container. */
+  /** Returns why a stop of the unit might not end its containers, or keep them stopped. It changes no container. */
   async faultsOf(place: UnitPaths): Promise<ContainerFault[]> {
     const unit = attempt(() => prepareUnit(place));
     if (unit === undefined) return [];
     const steps = [
       expectRedis(this.#redis()),
-      'note_unit() {',
-      shellCommand(['note_clients', ...(await clientsOf(place))]),
-      noteDeclared(unit),
-      '}',
-      shellCommand(['container_fault', place.name, 'note_unit']),
+      await defineNoteUnit(unit),
+      `fault=$(${shellCommand(['container_fault', place.name, 'note_unit'])})`,
+      `[ -z "$fault" ] || printf 'container %s %s\\n' ${shellWord(place.name)} "$fault"`,
+      'each_stopped_container tell_stopped_container note_unit || :',
     ];
-    const fault = await runScript(place, steps.join('\n'));
-    return containerFaultsIn(fault === '' ? [] : [`container ${place.name} ${fault}`]);
+    return containerFaultsIn((await runScript(place, steps.join('\n'))).split('\n'));
   }
 }
 
@@ -156,8 +167,7 @@ async function track(
   redis: GroupRedis,
 ): Promise<void> {
   const unit = attempt(() => prepareUnit(place));
-  const hasEngine = enginePath(unit).some((folder) => engines.some((name) => existsSync(join(folder, name))));
-  if (!hasEngine || (unit === undefined && !hasOpenRecord(place))) return;
+  if (!hasEngine(unit) || (unit === undefined && !hasOpenRecord(place))) return;
   const isDown = state === 'stopped' || state === 'failed' || state === 'unknownUnit';
   const working = state === 'running' ? 'working' : 'busy';
   const update = `with_record track_containers ${isDown ? 'down' : working} ${mainPid}`;
@@ -169,6 +179,23 @@ async function track(
     `[ ! -e "$record/open" ] || { ${update} && ${checkGate}; } || :`,
   ];
   await runScript(place, steps.join('\n'));
+}
+
+async function takeStoppedPolicies(place: UnitPaths, redis: GroupRedis): Promise<void> {
+  const unit = attempt(() => prepareUnit(place));
+  if (unit === undefined || !hasEngine(unit)) return;
+  const steps = [
+    expectRedis(redis),
+    await defineNoteUnit(unit),
+    'each_stopped_container take_stopped_policy note_unit',
+  ];
+  await runScript(place, steps.join('\n'));
+}
+
+/** Returns the shell function `note_unit`, which notes the unit's clients and commands in the current record. */
+async function defineNoteUnit(unit: StartableUnit): Promise<string> {
+  const noteClients = shellCommand(['note_clients', ...(await clientsOf(unit.place))]);
+  return ['note_unit() {', noteClients, noteDeclared(unit), '}'].join('\n');
 }
 
 /** Returns why the program may still run, or nothing. */
@@ -193,6 +220,9 @@ function noteDeclared({ place, definition, command, environment }: StartableUnit
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   return `note_declared ${began} ${folder} ${text} ${shellWord(variables.join('\n'))}`;
 }
+
+const hasEngine = (unit: StartableUnit | undefined): boolean =>
+  enginePath(unit).some((folder) => engines.some((name) => existsSync(join(folder, name))));
 
 /** The folders in which the engine's client is looked for: first that of the unit's own. */
 function enginePath(unit: StartableUnit | undefined): string[] {

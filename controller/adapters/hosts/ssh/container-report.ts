@@ -2,6 +2,7 @@ import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import {
   type ContainerFault,
   containerFaultKinds,
+  type StoppedContainer,
 } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { mayRun } from '../../../../reconcilers/fencing/units-set-up.ts';
 import { assemblePart } from './assemble-script.ts';
@@ -15,19 +16,30 @@ export async function containerScript(call: string): Promise<string> {
     'units/restart-policies.sh',
     'units/container-restarts.sh',
     'units/container-record.sh',
+    'units/stopped-containers.sh',
     'units/containers.sh',
   ].map(assemblePart);
   return [`set -f +e; root=''; export LC_ALL=C`, ...(await Promise.all(parts)), call].join('\n');
 }
 
-/** Parses the lines `container UNIT FAULT`. A script that cannot ask the engine names other faults, or none. */
+/**
+ * Parses the lines `container UNIT FAULT` and `stopped-container …`. A script that cannot ask the engine names other
+ * faults, or none.
+ */
 export function containerFaultsIn(lines: readonly string[]): ContainerFault[] {
   const faults = lines.flatMap((line): ContainerFault[] => {
     const [, unit, word] = /^container ([\w@:.\\-]+)(?: (\w+)(?: [\w.-]+)?)?$/.exec(line) ?? [];
     if (unit === undefined || word === 'gateless') return [];
     return [{ unit, kind: containerFaultKinds.find((known) => known === word) ?? 'script' }];
   });
-  return [...new Map(faults.map((fault) => [fault.unit, fault])).values()];
+  return [...new Map(faults.map((fault) => [fault.unit, fault])).values(), ...lines.flatMap(stoppedIn)];
+}
+
+function stoppedIn(line: string): StoppedContainer[] {
+  const [, unit, container, verdict, client] =
+    /^stopped-container ([\w@:.\\-]+) ([\w.-]+) (own|doubt) (.+)$/.exec(line) ?? [];
+  if (unit === undefined || container === undefined || client === undefined) return [];
+  return [{ unit, kind: 'stopped', container, client: client.split(' '), isOwn: verdict === 'own' }];
 }
 
 /**

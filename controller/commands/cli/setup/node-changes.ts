@@ -293,7 +293,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
   return changes;
 }
 
-/** Warns of each program whose container a stop may not end. */
+/** Warns of each program whose container a stop may not end, or an engine may start. */
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
@@ -305,7 +305,12 @@ export async function containerAdvice(group: FailoverGroup, nodes: readonly Node
       'network',
     ]);
     const script = await containerScript(`${expect}\n${call}`);
-    return containerFindingsOn(name, containerFaultsIn((await asRoot(login, script)).split('\n')));
+    const faults = containerFaultsIn((await asRoot(login, script)).split('\n'));
+    // The node takes the restart policy from a program's own container.
+    return containerFindingsOn(
+      name,
+      faults.filter((fault) => fault.kind !== 'stopped' || !fault.isOwn),
+    );
   });
   return (await Promise.all(byNode)).flat().map(({ message }) => message);
 }
