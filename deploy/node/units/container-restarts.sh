@@ -9,6 +9,8 @@
 restart_containers() { # LISTED COMMANDS MAINPID
   local pids is_down=yes exited found id pid name policy ended
   restarted='' program_exit=''
+  # A local host has no permits, so a stop may have ended while this waited for the record.
+  [ "$3" = 0 ] || grep -qs ') [^Z] ' "$root/proc/$3/stat" || return 1
   { [ "$3" = 0 ] && ! unit_processes "${record##*/}"; } || is_down=no
   exited=$(list_exited "$1" $is_down)
   [ -n "$exited" ] || return 1

@@ -53,7 +53,7 @@ onShells("a unit's exited containers", (stage) => {
     await stage().put(`root/proc/${pid}/stat`, `${pid} (work) S 76\n`);
     await stage().put(`root/proc/${pid}/cgroup`, `0::/system.slice/docker-${id}.scope\n`);
   }
-  async function define(code: number, containers: readonly Container[]): Promise<void> {
+  async function define(code: number, containers: readonly Container[], MainPID = '0'): Promise<void> {
     await stage().put('root/usr/bin/docker', engine);
     await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
     await stage().put('root/code', String(code));
@@ -63,7 +63,7 @@ onShells("a unit's exited containers", (stage) => {
     await stage().unit(bot, 'active', {
       ExecStart: '{ path=x ; argv[]=/usr/bin/docker start a b ; ignore_errors=no }',
       InactiveExitTimestampMonotonic: '900000000',
-      MainPID: '0',
+      MainPID,
     });
   }
   const probe = async () => {
@@ -108,6 +108,15 @@ onShells("a unit's exited containers", (stage) => {
     await rm(join(stage().root, `run/understudy/${group}/permits/${bot}`));
     await track();
     assert.equal(await started(), '');
+  });
+
+  it("a restart needs the unit's main process, if it had one when the probe began", async () => {
+    await define(1, [{ name: 'a', taken: 'always' }], '55');
+    await track();
+    assert.equal(await started(), '');
+    await stage().put('root/proc/55/stat', '55 (sleep) S 1\n');
+    assert.equal((await track())?.state, 'running');
+    assert.equal(await started(), 'a');
   });
 
   it('a program that exits while the engine still lists it is down, and not in doubt', async () => {
