@@ -170,7 +170,7 @@ test('without a controller, status claims no failover, and calls no outage over 
       {
         name: 'ct100',
         redis: { state: 'refused' },
-        host: { ...machine('stopped'), redisUnit: plainUnit('redis-server.service', 'failed') },
+        host: Object.assign(machine('stopped'), { redisUnit: plainUnit('redis-server.service', 'failed') }),
       },
       {
         name: 'ct101',
