@@ -75,7 +75,10 @@ for (const [name, script] of Object.entries(scripts))
     assert.deepEqual(running(), ['bystander']);
     const policies =
       "docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' $(docker ps -aq --filter ancestor=sleeper)";
-    assert.equal(sh(`${policies} | grep -c always`), '1');
+    // Compose may stop its container before the host has seen it run. The check of stopped containers covers that.
+    const hasLostPolicy = async () =>
+      (await host.observe()).state === 'answers' && sh(`${policies} | grep -c always`) === '1';
+    await until('only the bystander has its policy', hasLostPolicy, slowly);
   });
 
 test('a unit whose client has crashed is not stopped while its container runs, for the next controller either', async (t) => {
