@@ -1,8 +1,8 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { TLSSocket } from 'node:tls';
 import { extname } from 'node:path';
+import { TLSSocket } from 'node:tls';
 import { mapStrings } from '../../../crd/mask.ts';
 import { attempt } from '../../ports/error-code.ts';
 import type { Masker } from '../../ports/secret.ts';
