@@ -12,7 +12,7 @@ restart_containers() { # LISTED COMMANDS MAINPID
   # A local host has no permits, so a stop may have ended while this waited for the record.
   [ "$3" = 0 ] || grep -qs ') [^Z] ' "$root/proc/$3/stat" || return 1
   { [ "$3" = 0 ] && ! unit_processes "${record##*/}"; } || is_down=no
-  exited=$(list_exited "$1" $is_down)
+  exited=$(list_exited "$1")
   [ -n "$exited" ] || return 1
   found=$(match_containers "$1
 $exited" "$2" working "$3" | grep '^[^#]' | grep -v ' group-redis$') || return 1
@@ -22,7 +22,7 @@ $exited" "$2" working "$3" | grep '^[^#]' | grep -v ' group-redis$') || return 1
   while read -r id pid name policy; do
     # A container that still has its policy is left to the engine.
     { [ "$pid $policy" = '0 no' ] && ended=$(last_exit_of "$id"); } || continue
-    is_restart_due "$id" "$name" "${ended%% *}" $is_down || continue
+    is_restart_due "$id" "$name" "${ended%% *}" || continue
     ask_engine 3 start "$id" >/dev/null
     [ $is_down = no ] || program_exit=$ended
     restarted="$restarted$id 0 $name
@@ -33,17 +33,12 @@ END
   [ -n "$restarted" ]
 }
 
-# Prints, like list_containers, the exited containers that may need a restart. A machine may have thousands of others.
-list_exited() { # LISTED IS_DOWN
+# Prints, like list_containers, the exited containers whose policies the host has.
+list_exited() { # LISTED
   local id ids=''
-  for id in $({
-    cut -d' ' -f1 "$record/containers"
-    find "$policies" -type f -exec cut -d' ' -f1 {} +
-  } 2>/dev/null); do
+  for id in $(find "$policies" -type f -exec cut -d' ' -f1 {} + 2>/dev/null); do
     case $1 in *"$id@;@"*) ;; *) ids="$ids $id" ;; esac
   done
-  [ "$2" = no ] || ids="$ids $(ask_engine 3 ps --quiet --no-trunc --filter status=exited --last 20)"
-  ids=$(printf '%s\n' $ids | sort -u)
   # The engine describes the others even if one has been removed.
   [ -z "$ids" ] || inspect_containers 3 $ids
 }
@@ -55,15 +50,10 @@ last_exit_of() { # ID
     tr -d '"' | sed -En 's/^(exited|stopped) //p' | grep .
 }
 
-# A container without a policy may be a one-off job. It is taken for the program only if it has failed and nothing else
-# of the unit runs.
-is_restart_due() { # ID NAME CODE IS_DOWN
+# A container without a policy may be a one-off job, which must not run again.
+is_restart_due() { # ID NAME CODE
   local policy
-  if read_policy "$1" "$2"; then
-    [ "${policy%:*} $3" != 'on-failure 0' ]
-  else
-    [ "$3" != 0 ] && [ "$4" = yes ]
-  fi
+  read_policy "$1" "$2" && [ "${policy%:*} $3" != 'on-failure 0' ]
 }
 
 # Call this once the new processes are recorded. Until then the program looks down, which would count as another exit.

@@ -21,9 +21,9 @@ function match_stopped_service(verb, at, c) {
   else if (is_project_folder(c)) is_tied[c] = 1
   else is_named[c] = 1
 }
-# Any other path below a project's folder may be that of a log or a backup.
+# Any other path below a project's folder may be that of a log, a backup, or the file of another command.
 function is_project_folder(c) {
-  return has_word(text, folders[c]) || has_word(text, folders[c] "/") || has_word(text, files[c]) || has_word(text, folders[c] "/" script)
+  return has_word(text, folders[c]) || has_word(text, folders[c] "/") || has_word(text, folders[c] "/" script)
 }
 
 function match_stopped_creation(at, c,    wanted) {

@@ -88,7 +88,7 @@ onShells("a unit's exited containers", (stage) => {
   const working = { name: 'b', pid: 77 } as const;
   const cases: readonly (readonly [string, number, readonly Container[], string, string])[] = [
     ['one that was never seen running is restarted', 1, [{ name: 'a', taken: 'always' }], 'a', 'starting'],
-    ['a program without a policy is restarted', 1, [{ name: 'a' }], 'a', 'starting'],
+    ['one without a policy may be a job, and is not run again', 1, [{ name: 'a' }], '', 'running'],
     ['a sidecar is restarted, and is no crash', 1, [{ name: 'a', taken: 'always' }, working], 'a', 'running'],
     ['a finished job is left alone', 0, [{ name: 'a' }], '', 'running'],
     ['a failed job beside the program is left alone', 1, [{ name: 'a' }, working], '', 'running'],
