@@ -15,7 +15,7 @@ import {
   remedyCommands,
 } from './printed-commands.ts';
 
-/** Commands that need a cluster or a hypervisor: the test that runs each, and the line by which it does. */
+/** Commands that need a cluster, a hypervisor or lab hosts: the test that runs each, and the line by which it does. */
 const followedElsewhere: Readonly<Record<string, readonly [file: string, line: string]>> = {
   'pods.ts: kubectl taint': ['e2e/kubelet/cases/nodes.ts', "followAdviceOf('PodLost'"],
   'pods.ts: kubectl delete pvc': ['e2e/kubelet/cases/nodes.ts', "followAdviceOf('PodLost'"],
@@ -25,6 +25,7 @@ const followedElsewhere: Readonly<Record<string, readonly [file: string, line: s
     'e2e/argo/cases/volumes.ts',
     'statefulset redis --cascade=orphan',
   ],
+  'node-removal.ts: systemctl enable --now': ['e2e/lab/crashing-containers.lab.ts', 'on(second, advice)'],
   'switched-off.ts: *': ['e2e/scenarios/cases/hosts.ts', "followAdviceOf('NodeFoundOff'"],
 };
 

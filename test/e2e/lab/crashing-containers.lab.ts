@@ -124,3 +124,11 @@ test('a switchover to a node on which the containers crash is rolled back', asyn
   await untilWorking(second);
   assert.equal(await running(first), '');
 });
+
+test('a teardown leaves a held program off, and prints a command that starts it', async () => {
+  await understudy('hold scripted.service');
+  const [advice = ''] = /systemctl enable --now .*/.exec(await understudy('teardown --yes')) ?? [];
+  assert.equal(await running(second), 'opt-bot-1 opt-sidecar-1');
+  await on(second, advice);
+  assert.equal(await running(second), 'opt-bot-1 opt-sidecar-1 scripted');
+});
