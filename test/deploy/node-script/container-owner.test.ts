@@ -219,6 +219,11 @@ const stoppedCases: Readonly<Record<string, readonly [string, readonly Container
     [elsewhereInOpt],
     'c?',
   ],
+  'a command in another project': [
+    script('docker compose -f /opt/other/compose.yaml exec c pg_isready', 'docker compose up'),
+    [elsewhereInOpt],
+    'c?',
+  ],
   "the unit's own start": [main('docker start a'), [a, b], 'a'],
   'a script that starts or creates it': [script('docker start a || docker run -d --name a bot'), [a, b], 'a'],
   'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'a? b'],
