@@ -1,5 +1,5 @@
 import type { Server } from '../../support/node/server.ts';
-import { isBusy } from '../../support/node/server.ts';
+import { isBusy, isShut } from '../../support/node/server.ts';
 import type { Stage } from '../../support/node/stage.ts';
 import { hasStoppedRedis } from '../../support/node/watchdog.ts';
 
@@ -27,6 +27,13 @@ function withoutReplacedLeaders(witnesses: Witnesses): Witnesses {
   const awake = witnesses.leaders.filter((leader) => !witnesses.frozen.includes(leader));
   return awake.length === 0 ? witnesses : { ...witnesses, leaders: awake };
 }
+
+/** It refuses writes, and with TLS at maxclients it closes each connection without a word, as a dead Redis's tunnel does. */
+const looksDead = (server: Server, now: number): boolean =>
+  server.isFull &&
+  server.hasTls &&
+  isShut(server, now) &&
+  [...server.connections.values()].every(({ isHalfOpen }) => isHalfOpen);
 
 /** How much sooner (ms) than it begins an outage may seem to have begun: probes are a second apart. */
 const seemsOlderMs = 2_000;
@@ -158,11 +165,13 @@ export class Outages {
   }
 
   /** By a controller, or by a replica that a controller can ask. */
-  #isReached({ name }: Server): boolean {
+  #isReached(server: Server): boolean {
+    const { name } = server;
     const stage = this.#stage;
     const { leaders } = this.#witnesses();
     // If no controller probes, none can decide wrongly.
-    if (leaders.length === 0 || leaders.some((leader) => stage.reaches(leader, name))) return true;
+    if (leaders.length === 0) return true;
+    if (!looksDead(server, stage.now) && leaders.some((leader) => stage.reaches(leader, name))) return true;
     for (const other of stage.servers.values()) {
       const hears = other.of === name && other.link === 'up' && other.heardAt === stage.now;
       if (hears && leaders.some((leader) => stage.reaches(leader, other.name))) return true;
