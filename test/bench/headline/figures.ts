@@ -61,7 +61,7 @@ export const passages = {
     ],
     ['| A power loss without power fencing | | # |', underLease],
     [
-      'Redis alone, without power fencing | #, or # with `fencing: BestEffort` | | Writes with Sentinel (down-after 2 s): # |',
+      'in a group with no programs | #, or # with `fencing: BestEffort` | | Writes with Sentinel (down-after 2 s): # |',
       alone.required,
       alone.bestEffort,
       alone.sentinel,

@@ -21,7 +21,7 @@ const readme = `## Headline figures
 | Redis crashes | 0.13 s | 0.29 s | Programs with Pacemaker: 7.4 s |
 | The machine loses power, with power fencing | 2.7 s | 3.2 s | Programs with Pacemaker: 4.3 s |
 | A power loss without power fencing | | 10.1 s | |
-| A power loss of Redis alone, without power fencing | 4.9 s, or 2.6 s with \`fencing: BestEffort\` | | Writes with Sentinel (down-after 2 s): 6.4 s |
+| A power loss without power fencing, in a group with no programs | 4.9 s, or 2.6 s with \`fencing: BestEffort\` | | Writes with Sentinel (down-after 2 s): 6.4 s |
 
 All come from [one machine with 2 cores](k8s.md).
 
