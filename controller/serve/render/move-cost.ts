@@ -3,15 +3,17 @@ import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { NodeStatus, Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
+import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
 
 export type MoveKind = 'switchover' | 'failover';
 
-/** A request to move the primary is a switchover only while that primary is known to work. */
-export const moveKind = ({ decision }: GroupView): MoveKind =>
-  decision.verdict.analysis?.verdict === 'alive' ? 'switchover' : 'failover';
+/** A move is a switchover only while the primary is known to be alive. `reason` is that of its analysis. */
+const moveKindFor = (reason: string | undefined): MoveKind =>
+  analysisTable.some((row) => row.reason === reason && row.verdict === 'alive') ? 'switchover' : 'failover';
+
+export const moveKind = ({ decision }: GroupView): MoveKind => moveKindFor(decision.verdict.analysis?.reason);
 
 const hasPrograms = ({ units }: FailoverGroupSpec): boolean => units.some(({ name }) => !isAddressUnit(name));
 const reconnectCost = (to: string): string => `Clients have to reconnect, to ${to}.`;
@@ -38,9 +40,8 @@ export function recordedFailoverCosts(
 ): string[] | undefined {
   const { currentPrimary: from, nodes = [] } = status;
   const available = conditionOf(status, 'PrimaryAvailable');
-  // A primary that cannot save still hands over its data.
-  const isDown = available?.status === 'False' && available.reason !== Reason.PrimaryDiskFailing;
-  if (from === undefined || from === to || !isDown) return undefined;
+  const isFailover = available?.status === 'False' && moveKindFor(available.reason) === 'failover';
+  if (from === undefined || from === to || !isFailover) return undefined;
   const recorded = nodes.find(({ name }) => name === to);
   return failoverCosts(spec, from, to, recordedGap(from, to, recorded));
 }
