@@ -1,4 +1,5 @@
 import { failbackAnnotation } from '../../../../crd/annotations.ts';
+import type { Status } from '../../../../crd/status.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { recordedFailoverCosts } from '../../../serve/render/move-cost.ts';
 import { moveRequest, submitMove } from '../../operations/move-request.ts';
@@ -20,28 +21,37 @@ export async function switchoverCommand(
   options: MoveFlags,
 ): Promise<CommandOutcome> {
   checkNode(access.group, node);
-  const edit = (apply: typeof submit): Promise<CommandOutcome> =>
-    warnOfSyncAndEdit(terminal, access, { primary: node }, () => apply(access, node));
-  if (!shouldWait(options)) return (await declinedByStatus(terminal, access, node, options)) ?? edit(submit);
+  const edit = (apply: () => Promise<CommandOutcome>): Promise<CommandOutcome> =>
+    warnOfSyncAndEdit(terminal, access, { primary: node }, apply);
+  if (!shouldWait(options))
+    return submitByStatus(terminal, access, node, options, (status) =>
+      edit(() => submitSwitchover(access, status, node)),
+    );
   const move = await checkMove(access, node, options.force);
-  return move.isThere ? edit(keepPrimary) : movePrimary(terminal, access, move, options);
+  return move.isThere ? edit(() => keepPrimary(access, node)) : movePrimary(terminal, access, move, options);
 }
 
 /** A command that does not wait makes no probe, so status has to show whether the move is a failover. */
-async function declinedByStatus(
+async function submitByStatus(
   terminal: Terminal,
   access: GroupAccess,
   to: string,
   options: YesFlag,
-): Promise<CommandOutcome | undefined> {
+  submit: (status: Status) => Promise<CommandOutcome>,
+): Promise<CommandOutcome> {
   const { status } = await access.record();
-  return declinedFailover(terminal, to, recordedFailoverCosts(access.group.spec, status, to), options);
+  const costs = recordedFailoverCosts(access.group.spec, status, to);
+  return (await declinedFailover(terminal, to, costs, options)) ?? submit(status);
 }
 
-async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
-  const { status } = await access.record();
+async function submitSwitchover(access: GroupAccess, status: Status, node: string): Promise<CommandOutcome> {
   await submitMove(access, moveRequest(status, node, status.currentPrimary));
   return requestedOutcome(access, { kind: 'switchover', node });
+}
+
+async function submitFailback(access: GroupAccess, { epoch = 0 }: Status): Promise<CommandOutcome> {
+  await access.request(failbackAnnotation, () => String(epoch));
+  return requestedOutcome(access, { kind: 'failback' });
 }
 
 /** Handles a switchover to the current primary. Resets `spec.primary`, or a pending request would still move it. */
@@ -60,13 +70,8 @@ export async function failbackCommand(
   options: MoveFlags,
 ): Promise<CommandOutcome> {
   const to = access.group.spec.primary;
-  if (!shouldWait(options)) {
-    const declined = await declinedByStatus(terminal, access, to, options);
-    if (declined !== undefined) return declined;
-    const { epoch = 0 } = (await access.record()).status;
-    await access.request(failbackAnnotation, () => String(epoch));
-    return requestedOutcome(access, { kind: 'failback' });
-  }
+  if (!shouldWait(options))
+    return submitByStatus(terminal, access, to, options, (status) => submitFailback(access, status));
   const move = await checkMove(access, to, options.force);
   if (move.isThere) {
     const text = `Nothing to do: ${to} is already primary, as spec.primary says.`;
