@@ -86,6 +86,8 @@ interface BenchResult {
   contenders: Readonly<Record<string, object>>;
 }
 
+/** Exit code: something did not work. */
+const failed = 1;
 /** Exit code: everything worked, but a figure is above the limit for a quiet machine. */
 const aboveTheMark = 3;
 /** Sentinel's down-after-milliseconds in each bench: its default where nothing is to be detected. */
@@ -188,29 +190,19 @@ function program(): Command {
     .command('power-loss')
     .description('a power loss of Redis alone, with each kind of fencing, beside three Sentinels (root)')
     .option('--runs <number>', 'runs per contender', positiveInteger, 5)
-    .action(async (flags: Flags) => {
-      const result = await benchPowerLoss(flags.runs, contest);
-      if (flags.json) print(result, flags);
-      else process.stdout.write(`${resultTable(result)}\n`);
-    });
+    .action(async (flags: Flags) => printTable(await benchPowerLoss(flags.runs, contest), flags));
   bench
     .command('docker')
     .description("docker kill of the Compose file's primary, beside three Sentinels (root)")
     .option('--runs <number>', 'runs per contender', positiveInteger, 5)
-    .action(async (flags: Flags) => {
-      const result = await benchDocker(flags.runs, contest);
-      if (flags.json) print(result, flags);
-      else process.stdout.write(`${resultTable(result)}\n`);
-    });
+    .action(async (flags: Flags) => printTable(await benchDocker(flags.runs, contest), flags));
   bench
     .command('kubernetes')
     .description('from a patch of spec.primary to the new primary, on a real API server')
     .option('--runs <number>', 'how many patches', positiveInteger, 20)
-    .action(async (flags: { runs: number; json?: boolean }) => {
-      const result = await benchPatches(flags.runs, report);
-      print(result, flags);
-      if (!result.ok) process.exitCode = 1;
-    });
+    .action(async (flags: { runs: number; json?: boolean }) =>
+      conclude(await benchPatches(flags.runs, report), flags, failed),
+    );
   bench
     .command('scale')
     .description(
@@ -245,9 +237,8 @@ function program(): Command {
         progress: report,
         contest,
       });
-      print(result, flags);
+      conclude(result, flags, aboveTheMark);
       result.missed.forEach(report);
-      if (!result.ok) process.exitCode = aboveTheMark;
     });
   bench
     .command('lab')
@@ -271,11 +262,9 @@ function program(): Command {
     .command('backup')
     .description('how long writes take while all data is backed up')
     .option('--gigabytes <number>', 'how much data', positiveInteger, 1)
-    .action(async (flags: { gigabytes: number; json?: boolean }) => {
-      const result = await benchBackup(flags.gigabytes, report);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: { gigabytes: number; json?: boolean }) =>
+      conclude(await benchBackup(flags.gigabytes, report), flags, aboveTheMark),
+    );
   bench
     .command('keys')
     .description('backup, diff and restore --keys by the shape of the data, beside redis-cli')
@@ -286,11 +275,13 @@ function program(): Command {
     )
     .option('--megabytes <number...>', 'how much data; 160 are a million small keys', ['16', '160'])
     .option('--checkout <folder>', 'measure this checkout instead, with its packages installed')
-    .action(async (flags: Omit<KeysOptions, 'megabytes'> & { megabytes: string[]; json?: boolean }) => {
-      const result = await benchKeys({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: Omit<KeysOptions, 'megabytes'> & { megabytes: string[]; json?: boolean }) =>
+      conclude(
+        await benchKeys({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest),
+        flags,
+        aboveTheMark,
+      ),
+    );
   bench
     .command('snapshot')
     .description('memory while a snapshot is preserved and compared, and failovers meanwhile')
@@ -306,29 +297,23 @@ function program(): Command {
     .command('sftp')
     .description('the SFTP store beside scp, at a round trip of 30 ms')
     .option('--megabytes <number>', 'how much data', positiveInteger, 100)
-    .action(async (flags: { megabytes: number; json?: boolean }) => {
-      const result = await benchSftp(flags.megabytes, contest);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: { megabytes: number; json?: boolean }) =>
+      conclude(await benchSftp(flags.megabytes, contest), flags, aboveTheMark),
+    );
   bench
     .command('soak')
     .description('switchovers in a row on real hosts, and what is left of them (root)')
     .option('--switchovers <number>', 'how many', positiveInteger, 100)
-    .action(async (flags: { switchovers: number; json?: boolean }) => {
-      const result = await benchSoak(flags.switchovers, report);
-      print(result, flags);
-      if (!result.ok) process.exitCode = 1;
-    });
+    .action(async (flags: { switchovers: number; json?: boolean }) =>
+      conclude(await benchSoak(flags.switchovers, report), flags, failed),
+    );
   bench
     .command('age')
     .description('what the packaged controller keeps for each probe, at ten times the probe rate (root)')
     .option('--minutes <number>', 'how long it runs; the first quarter is the warm-up', positiveInteger, 60)
-    .action(async (flags: { minutes: number; json?: boolean }) => {
-      const result = await benchAge(flags.minutes, report);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: { minutes: number; json?: boolean }) =>
+      conclude(await benchAge(flags.minutes, report), flags, aboveTheMark),
+    );
   bench
     .command('heap')
     .description("whether the controller's heap levels off, with a pass every 10 ms")
@@ -347,30 +332,24 @@ function program(): Command {
         .choices(Object.keys(aclShapes))
         .default(Object.keys(aclShapes)),
     )
-    .action(async (flags: AclBenchOptions & Flags) => {
-      const result = await benchAclUsers(flags, contest);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: AclBenchOptions & Flags) =>
+      conclude(await benchAclUsers(flags, contest), flags, aboveTheMark),
+    );
   bench
     .command('preview')
     .description('preview of a folder of groups, beside validate')
     .option('--groups <number>', 'how many', positiveInteger, 100)
     .option('--runs <number>', 'runs of each', positiveInteger, 5)
-    .action(async (flags: Flags & { groups: number }) => {
-      const result = await benchPreview(flags);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action(async (flags: Flags & { groups: number }) =>
+      conclude(await benchPreview(flags), flags, aboveTheMark),
+    );
   bench
     .command('startup')
     .description('understudy --version from the bundle, beside node -e 0')
     .option('--runs <number>', 'runs of each', positiveInteger, 31)
-    .action((flags: { runs: number; json?: boolean }) => {
-      const result = benchStartup(flags.runs);
-      print(result, flags);
-      if (!result.ok) process.exitCode = aboveTheMark;
-    });
+    .action((flags: { runs: number; json?: boolean }) =>
+      conclude(benchStartup(flags.runs), flags, aboveTheMark),
+    );
   for (const command of bench.commands) command.option('--json', 'one JSON document as the last line');
   return bench;
 }
@@ -381,6 +360,17 @@ const contest = new Contest(report);
 function print(figures: object, { json }: { json?: boolean }): void {
   const result = { ...figures, failures: contest.failures };
   process.stdout.write(`${json ? JSON.stringify(result) : JSON.stringify(result, null, 2)}\n`);
+}
+
+/** Prints the result, and sets the exit code to `codeIfNotOk` unless the result is ok. */
+function conclude(result: { readonly ok: boolean }, flags: { json?: boolean }, codeIfNotOk: number): void {
+  print(result, flags);
+  if (!result.ok) process.exitCode = codeIfNotOk;
+}
+
+function printTable(result: BenchResult, flags: { json?: boolean }): void {
+  if (flags.json) print(result, flags);
+  else process.stdout.write(`${resultTable(result)}\n`);
 }
 
 function addBench<C extends Contender>(
@@ -398,8 +388,7 @@ function addBench<C extends Contender>(
         contenders: chosen(contenders, flags.contender),
         contest,
       });
-      if (flags.json) print(result, flags);
-      else process.stdout.write(`${resultTable(result)}\n`);
+      printTable(result, flags);
     });
 }
 
@@ -420,11 +409,11 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 
 try {
   await program().parseAsync();
-  if (contest.hasOwnFailure) process.exitCode = 1;
+  if (contest.hasOwnFailure) process.exitCode = failed;
   // An abandoned run may still hold a connection or a process, which is reaped on exit.
   if (contest.failures.length > 0) process.stdout.write('', () => process.exit());
 } catch (error) {
   process.stderr.write(`${inspect(error)}\n`);
   // What a failed run left behind is reaped on exit.
-  process.exit(1);
+  process.exit(failed);
 }
