@@ -117,7 +117,7 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
 
 function failoverReadiness(view: GroupView, health: GroupHealth, { details }: Banner): PageView['failover'] {
   const { status, reason, message = '' } = conditionOf(health, 'FailoverReady') ?? {};
-  if (status === 'True') return { isReady: true, text: [message, ...downtimeText(view)].join(' ') };
+  if (status === 'True') return { isReady: true, text: [message, ...downtimeText(view, health)].join(' ') };
   const isNamed = details.some((one) => one.reason === reason);
   const obstacle = isNamed ? undefined : health.findings.find((one) => one.condition === 'FailoverReady');
   const why = obstacle === undefined ? '' : ` ${obstacle.fact ?? obstacle.message}`;

@@ -1,19 +1,19 @@
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { unitsToRun } from '../../../reconcilers/facts/programs/held-units.ts';
 import { type WorstDowntime, worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { healthOf } from './conditions.ts';
+import type { GroupHealth } from './conditions.ts';
 import type { GroupView } from './group-view.ts';
 
 /** The worst-case downtime. undefined unless a failover would succeed, since there is no bound otherwise. */
-export function downtimeOf(view: GroupView): WorstDowntime | undefined {
-  return view.controllerRunning && isTrue(healthOf(view), 'FailoverReady')
+export function downtimeOf(view: GroupView, health: GroupHealth): WorstDowntime | undefined {
+  return view.controllerRunning && isTrue(health, 'FailoverReady')
     ? worstDowntime(view.document.group.spec, view.recorded)
     : undefined;
 }
 
 /** The worst-case downtime as one sentence; empty if there is no bound. */
-export function downtimeText(view: GroupView): string[] {
-  const worst = downtimeOf(view);
+export function downtimeText(view: GroupView, health: GroupHealth): string[] {
+  const worst = downtimeOf(view, health);
   const { heldUnits: held = [] } = view.recorded;
   if (worst === undefined || unitsToRun({ spec: view.document.group.spec, held }).length === 0) return [];
   const election = view.leader === undefined ? '' : ' An election comes on top if the leader runs there.';

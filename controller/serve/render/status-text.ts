@@ -62,7 +62,7 @@ export function statusText(view: GroupView, page: Page, { verbose = false }: Det
   if (!verbose) return briefText(top, { health, banner, status, context, newStops }, page);
   return paragraphs([
     ...top,
-    downtimeText(view).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
+    downtimeText(view, health).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
     findingLines(health.findings, banner, page),
     conditionLines(health, page),
     sectionLines(fenceSections(fenceViewOf(view)), page),

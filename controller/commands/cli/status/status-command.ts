@@ -59,7 +59,7 @@ export function probeReport(view: GroupView, page: Page, detail: Detail = {}): S
       ...groupDocument(document, { controllerRunning, status }, health),
       recordProblem,
       leader,
-      worstDowntime: downtimeOf(view),
+      worstDowntime: downtimeOf(view, health),
       observation: { currentPrimary, analysis, conditions: health.conditions, nodes },
     },
   };
