@@ -143,10 +143,11 @@ export function lastChangeText(status: Status, now: number): string | undefined 
 }
 
 function timelineLines(record: TransitionRecord): string[] {
+  const when = record.outage?.atLeast ? 'after at least' : 'at';
   const steps = describeChange(record).timeline.map(
-    ({ name, seconds }) => `${name} at ${formatSeconds(seconds)}`,
+    ({ name, seconds }) => `${name} ${when} ${formatSeconds(seconds)}`,
   );
-  return steps.length === 0 ? [] : [`${record.outage?.atLeast ? 'at least: ' : ''}${steps.join(', ')}`];
+  return steps.length === 0 ? [] : [steps.join(', ')];
 }
 
 function historyLine({ preserved: _snapshot, ...record }: TransitionRecord, status: Status): string {

@@ -183,3 +183,12 @@ test('without a controller, status claims no failover, and calls no outage over 
   assert.equal(view.decision.verdict.change?.kind, 'Failover');
   assert.doesNotMatch(statusText(view, { columns: 200, paint: plainPaint }), /taking over|outage is over/);
 });
+
+test('a timeline whose start the controller has not seen says that each time is a lower bound', () => {
+  const outage = { cause: 'PrimaryHostDown', startTime: ago(12), detectionTime: ago(11), atLeast: true };
+  const lastTransition = { ...change('PrimaryHostDown', 10), kind: 'Failover' as const, outage };
+  assert.equal(
+    linesOf('Last change', { lastTransition }).at(-1),
+    'detected after at least 1.0 s, failover started after at least 2.0 s',
+  );
+});
