@@ -21,7 +21,7 @@ const quietFindings: readonly Test[] = [
   // The standby has to be back before a failback, and it has a finding of its own until then.
   ({ reason }, health) => hasMoved(reason) && lacksStandby(health),
   // The open change has its own section.
-  (finding, { transition }) => transition !== undefined && isChangeInProgress(finding),
+  isChangeInProgress,
 ];
 
 /** The findings that `status` lists without --verbose. */

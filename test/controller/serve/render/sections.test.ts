@@ -4,7 +4,7 @@ import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { changeSections } from '../../../../controller/serve/render/sections.ts';
-import { statusText } from '../../../../controller/serve/render/status-text.ts';
+import { recordText, statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { Status, TransitionRecord } from '../../../../crd/status.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import {
@@ -191,4 +191,22 @@ test('a timeline whose start the controller has not seen says that each time is 
     linesOf('Last change', { lastTransition }).at(-1),
     'detected after at least 1.0 s, failover started after at least 2.0 s',
   );
+});
+
+test('the record alone shows an open change in its section, and not as a finding too', () => {
+  const { kind, from, to, epoch, cause, startTime } = change('Requested', 1);
+  const transition = { kind, from, to, epoch, cause, startTime, fromEpoch: 1, step: 'HandOver' as const };
+  const findings = [
+    { reason: 'NoPersistence', severity: 'warning', message: 'No persistence.', since: ago(1) },
+    { reason: 'SwitchoverInProgress', severity: 'info', message: 'The primary moves.', since: ago(1) },
+  ] as const;
+  const status = {
+    ...settledStatus,
+    transition,
+    findings: findings.map((one) => ({ ...one, subject: 'ct100' })),
+  };
+  const record = { ...groupView().document, controllerRunning: true, status };
+  const text = recordText(record, now, { columns: 80, paint: plainPaint });
+  assert.match(text, /^In progress$/m);
+  assert.doesNotMatch(text, /info: SwitchoverInProgress/);
 });
