@@ -1,5 +1,6 @@
 /** Keeps the set-up or return of a node from raising warnings, for as long as it takes its ordinary course. */
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
+import { refusesAll } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
@@ -24,21 +25,29 @@ const needHost: readonly Reason[] = [Reason.PreserveImpossible, Reason.ConfigFil
 /** How long (ms) sshd, a program or a watchdog may take to come up before that is a fault. */
 const startUpMs = 10_000;
 
-/**
- * Lowers to `info` what the controller is just repairing, with no data or write at stake. An empty server
- * that becomes a standby in this pass is no split brain at all.
- */
+/** Lowers to `info` what the controller is just repairing, with no data or write at stake. */
 export function withRoutineSteps(pass: Pass, found: readonly Found[]): Found[] {
   const { group, verdict } = pass;
   if (!verdict.settled || group.whyIdle !== undefined) return [...found];
   return found.flatMap((one): Found[] => {
     const node = nodeOf(group, one.subject ?? '');
-    if (one.reason === Reason.SplitBrain) return node.data?.keys === 0 && isJoining(pass, node) ? [] : [one];
+    if (one.reason === Reason.SplitBrain) return isBecomingStandby(pass, node) ? [] : [one];
     const own = isBesideFailover(pass, one) ? { ...one, condition: undefined } : one;
     if (!isRoutine(pass, node, own)) return [own];
     return [{ ...(own.reason === Reason.PreserveImpossible ? awaitingHost(own) : own), severity: 'info' }];
   });
 }
+
+/** A second primary is no split brain if it joins empty, or if it is the old primary and rejoins closed to writes. */
+function isBecomingStandby(pass: Pass, node: NodeFacts): boolean {
+  const { name, data, primary } = node;
+  if (pass.group.status.lastTransition?.from !== name) return data?.keys === 0 && isJoining(pass, node);
+  const isPreserving = pass.plan.notFollowing?.[name]?.reason === Reason.PreservingData;
+  return primary !== undefined && refusesAll(primary) && (isPreserving || isRepointed(pass, name));
+}
+
+const isRepointed = ({ plan }: Pass, name: string): boolean =>
+  plan.actions.some((action) => action.kind === 'repoint' && action.node === name);
 
 /** These hold up a failover or the clients' address, whichever node takes over. */
 const hindersAnyFailover: readonly Reason[] = [Reason.OtherFailoverAgent, Reason.AddressTaken];
@@ -101,10 +110,10 @@ const awaitsWatchdog = ({ spec }: GroupFacts, node: NodeFacts): boolean =>
   node.host.isUnsupported !== true;
 
 /** Whether the node has never been in sync, and has just been pointed at the primary or is in this pass. */
-function isNewStandby({ group, verdict, plan }: Pass, { name, follows, recorded }: NodeFacts): boolean {
+function isNewStandby(pass: Pass, { name, follows, recorded }: NodeFacts): boolean {
+  const { group, verdict } = pass;
   if (recorded?.inSync !== undefined || group.status.lastTransition?.from === name) return false;
-  const isRepointed = plan.actions.some((action) => action.kind === 'repoint' && action.node === name);
-  return isRepointed || follows === verdict.current;
+  return isRepointed(pass, name) || follows === verdict.current;
 }
 
 const isJoining = (pass: Pass, node: NodeFacts): boolean =>

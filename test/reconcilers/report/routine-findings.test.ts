@@ -48,6 +48,36 @@ test('a second primary is no split brain only if it is empty, new, and just bein
   assert.deepEqual(severities, [undefined, 'critical', 'critical', 'critical']);
 });
 
+test('the old primary is no split brain while it refuses all writes and is being made a replica', () => {
+  const times = { startTime: ago(60), completionTime: ago(60) };
+  const status: Status = {
+    lastTransition: {
+      kind: 'Failover',
+      from: 'ct101',
+      to: 'ct100',
+      epoch: 1,
+      cause: 'PrimaryHostDown',
+      ...times,
+    },
+  };
+  const fencedWith = (value: string) => {
+    const config = { 'min-replicas-to-write': value };
+    return { ct101: { redis: primaryView({ replicationId: 'id-2', runId: 'run-2', replicas: [], config }) } };
+  };
+  const cases: GroupOptions[] = [
+    { status, nodes: fencedWith('1000') },
+    { status, nodes: fencedWith('1001') },
+    { status, nodes: fencedWith('1') },
+    { status, nodes: fencedWith('0') },
+    { status, nodes: fencedWith('1000'), spec: { paused: true } },
+    { nodes: fencedWith('1000') },
+  ];
+  assert.deepEqual(
+    cases.map((options) => severityOf('SplitBrain', options)),
+    [undefined, undefined, 'warning', 'critical', 'warning', 'warning'],
+  );
+});
+
 test('a link that is down is a warning, except in the first seconds of a new standby', () => {
   const redis = replicaOf('ct100', { ...empty, link: 'down' });
   const cases: GroupOptions[] = [
