@@ -2,39 +2,57 @@
 import { availableParallelism } from 'node:os';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { constants, crc32, deflateRaw, deflateRawSync, gzipSync } from 'node:zlib';
+import { constants, crc32, deflateRaw, deflateRawSync, gzipSync, type ZlibOptions } from 'node:zlib';
 import { inBlocks } from './chunks.ts';
 
 const blockBytes = 524_288;
-/** The size of deflate's window, so a sample shows every kind of repetition that deflate can use. */
-const sampleBytes = 32_768;
+/** A sample fills deflate's window of 32 KB, with slices from all over its block. */
+const [sampleSlices, sliceBytes] = [4, 8_192];
 /** The default pool has four threads, and the controller's own files need one. */
 const concurrency = Math.min(3, availableParallelism());
 const header = gzipSync('').subarray(0, 10);
 const lastBlock = deflateRawSync('');
 
+/**
+ * Deflate spends most of its time on the search for repetitions, and Redis's LZF has often left none. Huffman codes
+ * alone take about a third of that time, and storing takes almost none.
+ */
+const searching: ZlibOptions = { level: constants.Z_BEST_SPEED };
+const huffmanOnly: ZlibOptions = { ...searching, strategy: constants.Z_HUFFMAN_ONLY };
+const storing: ZlibOptions = { level: constants.Z_NO_COMPRESSION };
+/** How much larger than with the search a sample may be, for its block to be packed by the quicker method. */
+const tolerance = { storing: 1.03, huffmanOnly: 1.08 };
+/** Where the search pays, samples would only add to its time. So this many further blocks get none. */
+const unsampledBlocks = 7;
+
 /** A sync flush ends the output on a byte, so that the next block can follow it. */
-const deflated = (block: Buffer, level: number): Promise<Buffer> =>
+const deflated = (block: Buffer, method: ZlibOptions): Promise<Buffer> =>
   promisify(deflateRaw)(block, {
-    level,
+    ...method,
     finishFlush: constants.Z_SYNC_FLUSH,
     chunkSize: block.length + 1_024,
   });
 
-const hasShrunk = (plain: Buffer, packed: Buffer): boolean => packed.length < 0.97 * plain.length;
+async function methodFor(block: Buffer): Promise<ZlibOptions> {
+  const slices = Array.from({ length: sampleSlices }, (_, at) =>
+    block.subarray((at * blockBytes) / sampleSlices).subarray(0, sliceBytes),
+  );
+  const sample = Buffer.concat(slices);
+  const { length } = await deflated(sample, searching);
+  if (sample.length <= tolerance.storing * length) return storing;
+  const coded = await deflated(sample, huffmanOnly);
+  return coded.length <= tolerance.huffmanOnly * length ? huffmanOnly : searching;
+}
 
 export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let [checksum, bytes] = [0, 0];
-  let isCompressible = true;
-  // Deflate is slowest on data that it cannot shrink. Such data is only stored, until a sample shrinks again.
+  let [checksum, bytes, nextSampleAt] = [0, 0, 0];
   async function pack(block: Buffer): Promise<Buffer> {
     checksum = crc32(block, checksum);
     bytes += block.length;
-    const sample = block.subarray(0, sampleBytes);
-    const isWorthIt = isCompressible || hasShrunk(sample, await deflated(sample, constants.Z_BEST_SPEED));
-    const packed = await deflated(block, isWorthIt ? constants.Z_BEST_SPEED : constants.Z_NO_COMPRESSION);
-    isCompressible = hasShrunk(block, packed);
-    return packed;
+    if (bytes <= nextSampleAt) return deflated(block, searching);
+    const method = await methodFor(block);
+    if (method === searching) nextSampleAt = bytes + unsampledBlocks * blockBytes;
+    return deflated(block, method);
   }
   yield header;
   yield* Readable.from(inBlocks(content, blockBytes), { highWaterMark: 1 }).map(pack, { concurrency });

@@ -25,7 +25,7 @@ export interface LoadOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const pollMs = 50;
+const pollMs = 10;
 const maxLogLength = 8_000;
 const minDatabases = 256;
 

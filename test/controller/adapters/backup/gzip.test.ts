@@ -27,6 +27,13 @@ test('data is compressed again after a long stretch that cannot be', async () =>
   assert.ok(packed.length < 1.1 * noise.length, `${packed.length} bytes`);
 });
 
+test('data that only begins with noise is compressed', async () => {
+  const record = Buffer.concat([randomBytes(40_000)], 262_144);
+  const noise = randomBytes(2_097_152);
+  const packed = await buffer(gzipped(Readable.from([noise, ...Array<Buffer>(32).fill(record)])));
+  assert.ok(packed.length < noise.length + 32 * 50_000, `${packed.length} bytes`);
+});
+
 test('a source that fails yields no complete gzip stream', async () => {
   async function* failing(): AsyncGenerator<Buffer> {
     yield kinds.JSON;
