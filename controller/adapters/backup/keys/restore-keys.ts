@@ -30,7 +30,12 @@ interface Restore {
   readonly counts: RestoredKeys;
   /** The number of RESTORE commands that await their reply. */
   inFlight: number;
+  /** False if the primary had no key of the previous batch. */
+  expectsLiveKeys: boolean;
 }
+
+/** A batch of up to this size may be sent without knowing that the primary lacks its keys. */
+const maxUnaskedBytes = 1_048_576;
 
 /** Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so far. */
 export async function restoreKeys(
@@ -45,7 +50,7 @@ export async function restoreKeys(
     argumentBytes: await primary.argumentLimit(),
     ownMemoryBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()),
   };
-  const restore: Restore = { primary, replace, limits, guard, counts, inFlight: 0 };
+  const restore: Restore = { primary, replace, limits, guard, counts, inFlight: 0, expectsLiveKeys: true };
   let total = 0;
   try {
     await usingKeySource(selection, async (source) => {
@@ -81,12 +86,14 @@ async function precheck(restore: Restore, source: KeySource): Promise<number> {
     // One key shows whether the database exists and the user has access.
     if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
     database = batch[0]?.database ?? 0;
-    const unexpired = primary.unexpired(batch);
-    const oversized = unexpired.filter((entry) => whyTooLarge(entry, limits, primary.name) !== undefined);
+    const oversized = primary.unexpired(
+      batch.filter((entry) => whyTooLarge(entry, limits, primary.name) !== undefined),
+    );
     const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
       throw backupFailure(`${terminalText(tooLarge.key)} ${whyTooLarge(tooLarge, limits, primary.name)}`);
     if (guard === undefined) continue;
+    const unexpired = primary.unexpired(batch);
     const newEntries = await missingOn(primary, unexpired);
     growth += memoryOf(newEntries);
     margin = Math.max(margin, marginOf(replace ? unexpired : newEntries));
@@ -108,7 +115,10 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[], values: V
   const { primary, replace, limits, guard, counts } = restore;
   // With REPLACE, restoring an expired key would delete the live one.
   const unexpired = primary.unexpired(batch);
-  const entries = replace ? unexpired : await missingOn(primary, unexpired);
+  // RESTORE itself refuses a key that exists. Asking first only saves sending the value, and reserving room for it.
+  const asksFirst = restore.expectsLiveKeys || guard !== undefined || memoryOf(unexpired) > maxUnaskedBytes;
+  const entries = !replace && asksFirst ? await missingOn(primary, unexpired) : unexpired;
+  const keptBefore = counts.kept;
   counts.expired += batch.length - unexpired.length;
   counts.kept += unexpired.length - entries.length;
   await guard?.requireRoom(memoryOf(entries) + marginOf(entries));
@@ -123,6 +133,7 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[], values: V
     if (isRestoredInParts(entry, limits))
       await write(restore, [entry], async () => [await restoreInParts(primary, entry, values, replace)]);
     else await restoreWhole(restore, await values.whole(entry), slow.has(entry));
+  restore.expectsLiveKeys = counts.kept > keptBefore;
 }
 
 async function restoreWhole(restore: Restore, entry: Entry, isSlowToFree: boolean): Promise<void> {

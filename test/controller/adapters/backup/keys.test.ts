@@ -53,6 +53,19 @@ test('keys that have expired spoil no backup, and replace no live key', async (t
   assert.equal(await stage.servers.a.call('GET', 'lock'), 'new');
 });
 
+test('a restore stops asking for keys that keep being absent, and still replaces no live one', async (t) => {
+  const stage = await BackupStage.start(t);
+  const { a } = stage.servers;
+  await a.call('EVAL', "for i = 1, 8000 do redis.call('set', 'k' .. i, 'old') end", 0);
+  await stage.backUp();
+  await send(stage, 'FLUSHALL; CONFIG RESETSTAT');
+  assert.deepEqual(await stage.restore(), { restored: 8000, kept: 0, expired: 0 });
+  assert.match(String(await a.call('INFO', 'commandstats')), /cmdstat_exists:calls=2,/);
+  await send(stage, 'FLUSHALL; MSET k1 new k2 new k3 new k4 new');
+  assert.deepEqual(await stage.restore(), { restored: 7996, kept: 4, expired: 0 });
+  assert.deepEqual(await a.call('MGET', 'k1', 'k2', 'k3', 'k4'), ['new', 'new', 'new', 'new']);
+});
+
 test('a restore that cannot succeed is refused before it writes', async (t) => {
   const stage = await BackupStage.start(t, ['rdbcompression no']);
   const { a } = stage.servers;
