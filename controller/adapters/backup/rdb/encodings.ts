@@ -71,10 +71,9 @@ const textAt = (bytes: Buffer, at: number, length: number): Element => [
   at + length,
 ];
 
-/**
- * Each listpack element is followed by its size ("backlen"), which takes one more byte above each of these thresholds.
- */
-const sizeSteps = [0, 127, 16_383, 2_097_151, 268_435_455];
+/** Each listpack element is followed by its size ("backlen"), at seven bits to a byte. */
+const backlenBytes = (size: number): number =>
+  size <= 127 ? 1 : size <= 16_383 ? 2 : size <= 2_097_151 ? 3 : size <= 268_435_455 ? 4 : 5;
 
 export function listpack(bytes: Buffer): string[] {
   const elements: string[] = [];
@@ -82,7 +81,7 @@ export function listpack(bytes: Buffer): string[] {
     const [text, end] = listpackElement(bytes, at);
     elements.push(text);
     // Older servers pad a size that is exactly on a step with a zero byte.
-    at = end + sizeSteps.findLastIndex((step) => end - at > step) + (bytes[end] === 0 ? 2 : 1);
+    at = end + backlenBytes(end - at) + (bytes[end] === 0 ? 1 : 0);
   }
   return elements;
 }

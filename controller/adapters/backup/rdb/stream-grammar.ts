@@ -111,10 +111,11 @@ function visitEntries(firstId: Buffer, elements: readonly string[], visit: Visit
   };
   const next = (): string => elements[at++] ?? '0';
   const fields = take(Number(next()));
-  const firstHalves = [firstId.readBigUInt64BE(0), firstId.readBigUInt64BE(8)];
+  const [firstTime, firstSequence] = [firstId.readBigUInt64BE(0), firstId.readBigUInt64BE(8)];
+  const nextHalf = (first: bigint): bigint => BigInt.asUintN(64, first + BigInt(next()));
   for (at += 1; at < elements.length; at += 1) {
     const flags = Number(next());
-    const parts = [firstHalves.map((half) => BigInt.asUintN(64, half + BigInt(next()))).join('-')];
+    const parts = [`${nextHalf(firstTime)}-${nextHalf(firstSequence)}`];
     if (flags & EntryFlag.sameFields) for (const field of fields) parts.push(field, next());
     else for (const text of take(2 * Number(next()))) parts.push(text);
     if (!(flags & EntryFlag.deleted)) visit(parts);
