@@ -138,7 +138,9 @@ export class ServerProbe {
     this.#askedAt = steadyTime();
     if (this.#allSettings.isDue(connection)) optional.push(AllSettings.question);
     const guard = this.#guard?.commands(connection) ?? [];
-    return [...optional, ...guard, ...(this.#combinesOn === connection ? this.#combined : this.#separate)];
+    // With thousands of users the reply has megabytes, so the guard's ACL LIST also serves as the user list's.
+    const own = optional.filter((command) => command !== UserList.question || !guard.includes(listUsers));
+    return [...own, ...guard, ...(this.#combinesOn === connection ? this.#combined : this.#separate)];
   }
 
   /** The view from a brief probe's answer, as returned by `settle`. undefined: a full probe is needed. */

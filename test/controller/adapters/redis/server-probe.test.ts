@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Answer } from '../../../../controller/adapters/redis/answers.ts';
+import { GuardProbe } from '../../../../controller/adapters/redis/guard/guard-probe.ts';
 import { ServerProbe } from '../../../../controller/adapters/redis/probe/server-probe.ts';
 
 const info = `redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:${'a'.repeat(40)}\r\nloading:0\r\nrole:master\r\nmaster_replid:${'b'.repeat(40)}\r\nmaster_repl_offset:5\r\n`;
@@ -72,6 +73,17 @@ test('users are asked for now and then, and their rules compare whatever their o
       : answerTo(command),
   );
   assert.deepEqual(reordered, first);
+});
+
+test('one ACL LIST serves both the resync guard and the comparison of users', () => {
+  const probe = new ServerProbe([], undefined, new GuardProbe({ node: 'a', peers: [], username: undefined }));
+  let lists = 0;
+  const seen = view(probe, (command) => {
+    if (command.join(' ') === 'acl LIST') lists += 1;
+    return answerTo(command);
+  });
+  assert.ok(seen.state === 'answers');
+  assert.deepEqual([lists, Object.keys(seen.users ?? {})], [1, ['default', 'bot']]);
 });
 
 test('a flag that Redis adds when it loads a user from a file is no difference', () => {
