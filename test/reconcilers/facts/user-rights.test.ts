@@ -104,3 +104,12 @@ test("the servers' command categories are expanded once, however many users diff
   assert.equal(userGaps(tenants('+@read'), tenants('+get')).length, 200);
   assert.equal(reads, 2);
 });
+
+test('a user is compared alike with few and with many patterns and selectors', () => {
+  for (const count of [1, 100]) {
+    const fillers = Array.from({ length: count }, (_, at) => `~pad${at}:* (~log${at} +set)`);
+    const from = server(`on ~app:1:* %R~jobs ~lock +get ${fillers.join(' ')}`);
+    const to = server(`on ~app:* ~job* %R~lock +get ${fillers.toReversed().join(' ')}`);
+    assert.equal(lack(from, to), 'lacks ~lock');
+  }
+});
