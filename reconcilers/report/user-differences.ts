@@ -27,7 +27,7 @@ export function userDifferences(pair: Pair): Finding[] {
   const { acknowledge = [] } = pair.spec;
   const subjects = new Set(acknowledge.map(({ subject }) => subject));
   const { named = [], others = [] } = Object.groupBy(reportedUsers(pair), (user) =>
-    subjects.has(subjectOf(pair, user)) ? 'named' : 'others',
+    subjects.size > 0 && subjects.has(subjectOf(pair, user)) ? 'named' : 'others',
   );
   return others.length > 1
     ? [severalUsers(pair, others), ...named.map((user) => oneUser(pair, user))]

@@ -11,11 +11,13 @@ interface RecordedTime {
   readonly isDeadline: boolean;
 }
 
-/** These fields of memory hold no time, but may hold thousands of ACL users. */
-const timelessFields: readonly string[] = ['lastUsers', 'differingUsers'];
+/** This field of memory holds no time, but may hold thousands of ACL users. */
+const timelessField = 'lastUsers';
 
 function timesIn(value: unknown, field = ''): RecordedTime[] {
-  if (timelessFields.includes(field)) return [];
+  if (field === timelessField) return [];
+  // The strings of a list have no field name, and may be thousands of user names.
+  if (Array.isArray(value) && value.every((item) => typeof item === 'string')) return [];
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([name, item]) => timesIn(item, name));
   const isTime = typeof value === 'string' && timeFields.test(field) && !Number.isNaN(Date.parse(value));

@@ -9,8 +9,10 @@ export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
+const guardLineStart = `user ${prefix}`;
+
 /** True for a guard user's line in ACL LIST. A server may have thousands of other users, which need no parsing. */
-export const isGuardLine = (line: string): boolean => line.startsWith(`user ${prefix}`);
+export const isGuardLine = (line: string): boolean => line.startsWith(guardLineStart);
 
 /** For a group without a password, since Redis sends `masteruser` only with one. The node script has this value too. */
 export const placeholderPassword = 'understudy-no-password';

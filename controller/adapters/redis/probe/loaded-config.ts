@@ -3,6 +3,7 @@ import type { Reply } from '../../../ports/redis-node.ts';
 import { entriesIn } from '../acl-list.ts';
 import { type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
+import { isGuardLine } from '../guard/guard-users.ts';
 import type { RedisNode } from '../redis-node.ts';
 import { configFileOf, parseInfo } from './info.ts';
 
@@ -56,8 +57,9 @@ export async function loadedConfig(
 /** Returns the users that the operator has declared: not the resync guard's users, nor an unchanged default user. */
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
   const impliedPassword = hasRequirepass ? / #\w+/g : ' nopass';
+  const isImplied = (line: string): boolean =>
+    line.startsWith('user default ') && defaultRules.test(line.replace(impliedPassword, ''));
   return acl
-    .filter((line) => line.startsWith('user ') && !defaultRules.test(line.replace(impliedPassword, '')))
-    .map((line) => line.split(' ')[1] ?? '')
-    .filter((name) => !name.startsWith('understudy-replica-'));
+    .filter((line) => line.startsWith('user ') && !isGuardLine(line) && !isImplied(line))
+    .map((line) => line.split(' ', 2)[1] ?? '');
 }
