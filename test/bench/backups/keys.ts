@@ -1,10 +1,15 @@
 /** `backup`, `diff` and `restore --keys` for each shape of data, beside `redis-cli --rdb` and `redis-cli --pipe`. */
+import { createReadStream } from 'node:fs';
 import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
+import { byteCount } from '../../../controller/adapters/backup/chunks.ts';
+import { gzipped } from '../../../controller/adapters/backup/gzip.ts';
+import { usingTemporaryServer } from '../../../controller/adapters/backup/temporary-server.ts';
 import { GroupStage } from '../../controller/commands/cli/group-stage.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { type Contest, own, ratioOf } from '../contest.ts';
+import { hundredths } from '../percentile.ts';
 import { type Cost, costOf } from './command-cost.ts';
 import { type DataShape, dataShapes } from './data-shapes.ts';
 
@@ -18,9 +23,20 @@ export interface KeysOptions {
   readonly checkout?: string;
 }
 
+/** The steps of the commands, each timed alone, in seconds. They show how near a command is to its floor. */
+interface Steps {
+  /** A command that only lists the backups. */
+  readonly start: number | undefined;
+  /** Compressing the plain RDB, and loading it into a temporary Redis. */
+  readonly gzip: number;
+  readonly load: number;
+  /** A restore that selects no key: its start, and the check of the backup that precedes any write. */
+  readonly check: number | undefined;
+}
+
 type Costs = Partial<
   Record<'backup' | 'rdb' | 'diff' | 'restore' | 'pipe' | 'replace' | 'pipeReplace', Cost | undefined>
->;
+> & { readonly steps: Steps };
 type Ratios = Record<'backupTimesRdb' | 'restoreTimesPipe' | 'replaceTimesPipe', number | undefined>;
 type Row = { readonly shape: DataShape; readonly megabytes: number } & Costs & Ratios;
 
@@ -100,9 +116,22 @@ async function measure(
   const restore = (...args: string[]) =>
     understudy(new RegExp(`${keys} keys? \\w+ copied`), 'restore', 'latest', '--keys', '*', ...args);
   if (keys > 1) await writeFile(commands, restoreCommands(admin));
+  const plainFile = join(stage.folder, 'plain.rdb');
+  const plain = {
+    memoryBytes: Number(await primary.info('used_memory')),
+    open: () => createReadStream(plainFile, { highWaterMark: 262_144 }),
+  };
+  // The first command fills the compile cache.
+  await understudy(/no backup yet/, 'backups');
   const costs: Costs = {
-    rdb: await redisCli(/success/, ['--rdb', join(stage.folder, 'plain.rdb')]),
+    rdb: await redisCli(/success/, ['--rdb', plainFile]),
     backup: await understudy(/It was loaded again/, 'backup', '--from', 'a'),
+    steps: {
+      start: (await understudy(/loaded again/, 'backups'))?.seconds,
+      gzip: await secondsOf(() => byteCount(gzipped(plain.open()))),
+      load: await secondsOf(() => usingTemporaryServer(plain, (redis) => redis.ping())),
+      check: (await understudy(/no-such-key/, 'restore', 'latest', '--keys', 'no-such-key'))?.seconds,
+    },
     diff: await understudy(/with the same value|did not compare/, 'diff', 'latest'),
     pipeReplace: await pipe(),
     replace: await restore('--replace'),
@@ -112,6 +141,12 @@ async function measure(
   await admin.flushall();
   admin.disconnect();
   return { ...costs, restore: await restore() };
+}
+
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const began = performance.now();
+  await work();
+  return hundredths((performance.now() - began) / 1000);
 }
 
 const scanAsCommands = String.raw`
