@@ -23,6 +23,8 @@ export const hostCommands = {
    * writes by then.
    */
   makeRoom: 'make-room',
+  /** Tells a primary at maxclients that refuses writes, and admits nobody, to save and exit. It is never killed. */
+  stopFull: 'stop-full',
   /** Records on a replaced primary's host that its Redis must refuse writes when it starts. Redis may be down. */
   assignStandby: 'assign-standby',
   /** Releases a shutdown of Redis that is being delayed until another node is primary. */
@@ -190,6 +192,7 @@ export type Effect =
   /** Starts a Redis that has crashed, or that the controller stopped to fence it. */
   | { readonly kind: 'startRedis'; readonly node: string }
   | { readonly kind: 'makeRoom'; readonly node: string }
+  | { readonly kind: 'stopFull'; readonly node: string }
   | { readonly kind: 'assignStandby'; readonly node: string }
   | { readonly kind: 'stopReplaced'; readonly node: string }
   | { readonly kind: 'allowStop'; readonly node: string }

@@ -158,6 +158,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     case 'kill':
     case 'loadBackup':
     case 'makeRoom':
+    case 'stopFull':
     case 'moveAddress':
     case 'persistRole':
     case 'promoteRestored':

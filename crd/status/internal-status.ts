@@ -147,9 +147,22 @@ export const internalSchema = z
     persistence: listOf('One node', {
       node: z.string().describe('Name of the node'),
       isOn: z.boolean().describe('It has save points or an AOF'),
+      mayExitUnsaved: z.boolean().optional().describe('It may exit on SIGTERM without saving everything'),
     })
       .optional()
       .describe('Whether each node saved its data when it last answered'),
+    lastFence: z
+      .strictObject({
+        node: z.string().describe('Name of the primary'),
+        awakeAfter: z
+          .number()
+          .optional()
+          .describe(
+            "The node's uptime at the watchdog's last check. Absent: the fence may be off or dormant",
+          ),
+      })
+      .optional()
+      .describe('The write fence of a primary at maxclients, if a controller saw it later than its watchdog'),
     vacated: z
       .array(z.string().describe('Name of the node'))
       .optional()

@@ -87,7 +87,7 @@ main() {
       esac
       ;;
     # What is done for the node as a whole: hostCommands in reconcilers/action.ts.
-    stop-redis | stop-replaced | start-redis | make-room | assign-standby | allow-stop | expect-address)
+    stop-redis | stop-replaced | start-redis | make-room | stop-full | assign-standby | allow-stop | expect-address)
       [ $# = 2 ] || bad "$verb needs an epoch and a unit"
       need service "$2" 'the unit of Redis'
       allow_redis "$2"
@@ -97,6 +97,7 @@ main() {
         stop-replaced) stop_replaced "$2" ;;
         start-redis) start_as_found "$2" ;;
         make-room) make_room ;;
+        stop-full) stop_full "$2" ;;
         assign-standby) assign_standby ;;
         allow-stop) rm -f "$run/leaving" ;;
         expect-address) expect_address "$2" ;;

@@ -166,5 +166,5 @@ disarm() {
   allow_restarts $units $jobs
   rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/client.pem" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/extended" "$run/learned"
   rm -f "$run/long-lease" "$run/fence-held" "$run/wakes-fence" "$run/suspended" "$run/redis-unit"
-  rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests" "$run/stopped-at"
+  rm -f "$run/waker-promised" "$run/waker-replies" "$run/waker-requests" "$run/stopped-at" "$run/last-fence"
 }

@@ -325,6 +325,8 @@ export interface LeaseView {
   readonly wakesFence?: boolean;
   /** That connection shows a primary at maxclients that refuses writes, and has no replica. */
   readonly isStranded?: boolean;
+  /** That connection is lost. This is the write fence of the same Redis process at its last check, at an uptime (s). */
+  readonly lastFence?: { readonly at: number; readonly isAwake: boolean };
   /** The watchdog stops a primary that it cannot make refuse writes. */
   readonly stopsRedis?: boolean;
   /** The server on Redis's port is not known to be that of Redis's unit, so the watchdog leaves it alone. */
@@ -395,6 +397,8 @@ export type HostView =
       readonly stoppedByWatchdogSeconds?: number;
       /** The watchdog has stopped Redis because it could not make it refuse writes, and no Redis has started since. */
       readonly redisStoppedByWatchdog?: boolean;
+      /** The command `stopFull` has told Redis to save and exit, and no Redis has started since. */
+      readonly redisStoppedForRoom?: boolean;
     }
   | { readonly state: 'silent' }
   | {

@@ -81,6 +81,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   startRedis: { onNode: [], is: [] },
   endScript: { onNode: [], is: [] },
   makeRoom: { onNode: [], is: [] },
+  stopFull: { onNode: [], is: [] },
   switchOn: { onNode: [], is: ['background'] },
   allowStop: { onNode: [], is: [] },
   kill: { onNode: [], anywhere: upkeepSteps, is: ['disruptive'] },

@@ -5,6 +5,7 @@
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
+import { isStoppedForRoom } from '../facts/clients/admits-nobody.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -39,7 +40,9 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   // While Redis still answers, record only that it is about to stop. The offset is added once it no longer does.
   if (data !== undefined) return isAboutToStop(node, onRecord) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
-  if (journaled === undefined && !seemsCleanlyStopped(group, node, onRecord)) return undefined;
+  const isClean =
+    journaled !== undefined || isStoppedForRoom(node) || seemsCleanlyStopped(group, node, onRecord);
+  if (!isClean) return undefined;
   // A replica that was connected until the stop has the final offset. `isComplete` says that no write lies beyond it.
   const replicaOffsets = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&

@@ -1,5 +1,4 @@
 import type { RestartFirst } from '../../crd/status/failover-status.ts';
-import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
@@ -22,6 +21,7 @@ import { requestForPrograms } from './hung-programs.ts';
 import {
   closingRemedy,
   firstStart,
+  isStoppedByHost,
   maxclientsRemedy,
   type Remedy,
   redisToStart,
@@ -122,16 +122,19 @@ function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis &
   const blockedWith = (advice?: Advice): Finding => worded({ reason, ...wordingOf(analysis) }, advice);
   const unverified = whyUnverified(group, current);
   if (unverified !== undefined) return { blocked: blockedWith(unverified) };
-  // A Redis that its own watchdog stopped comes back with all its writes, so it is started below without a
+  // A Redis that its own host stopped comes back with all its writes, so it is started below without a
   // grace period.
-  if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current)) {
+  if (reason !== Reason.PrimaryUnreachable && !isStoppedByHost(current)) {
     const advice = reason === Reason.PrimaryUnusable ? adviceIfExited(group, current) : undefined;
-    return withFields<VerdictPart>({ blocked: blockedWith(advice) }, { remedy: maxclientsRemedy(current) });
+    return withFields<VerdictPart>(
+      { blocked: blockedWith(advice) },
+      { remedy: maxclientsRemedy(group, current) },
+    );
   }
   const remedy = redisToStart(group, current);
   const advice =
     startAdvice(group, current, remedy) ??
-    (isStoppedByWatchdog(current) ? undefined : unreachableAdvice(group, current));
+    (isStoppedByHost(current) ? undefined : unreachableAdvice(group, current));
   return withFields<VerdictPart>({ blocked: blockedWith(advice) }, { remedy });
 }
 

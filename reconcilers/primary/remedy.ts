@@ -10,6 +10,7 @@ import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { lastingError } from '../facts/causes/failed-commands.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
+import { isFencedForGood, isStoppedForRoom } from '../facts/clients/admits-nobody.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -23,7 +24,7 @@ import { worded } from '../facts/wording.ts';
 import type { Advice } from '../reasons.ts';
 
 export type Remedy =
-  | { readonly kind: 'endScript' | 'makeRoom' | 'startRedis'; readonly node: string }
+  | { readonly kind: 'endScript' | 'makeRoom' | 'stopFull' | 'startRedis'; readonly node: string }
   | { readonly kind: 'fence'; readonly node: string; readonly method: 'stopRedis' }
   | EffectOf<'applyConfig'>;
 
@@ -48,12 +49,28 @@ export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefi
 }
 
 /** Frees connections on a primary at maxclients that refuses writes until the controller or a replica can connect. */
-export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | undefined {
+export function maxclientsRemedy(group: GroupFacts, node: NodeFacts): Remedy | undefined {
+  const { name, redis, host } = node;
   // safeguard: make-room
   const isStranded =
     redis.state === 'unusable' && host.state === 'answers' && host.lease?.isStranded === true;
-  return isStranded ? { kind: 'makeRoom', node: name } : undefined;
+  if (isStranded) return { kind: 'makeRoom', node: name };
+  // safeguard: stop-full
+  const needsRestart = isFencedForGood(group, node) && savesAllAtExit(group.status, node);
+  return needsRestart ? { kind: 'stopFull', node: name } : undefined;
 }
+
+/** Whether a Redis that exits on SIGTERM comes back with all its data. One that fails to save an RDB does not exit. */
+function savesAllAtExit({ internal }: Status, { name, host }: NodeFacts): boolean {
+  const persistence = internal?.persistence?.find(({ node }) => node === name);
+  const hasFirstAof = internal?.firstAofs?.some(({ node }) => node === name) === true;
+  const isDiskFull = host.state === 'answers' && host.freeDataBytes === 0;
+  return persistence?.isOn === true && persistence.mayExitUnsaved !== true && !hasFirstAof && !isDiskFull;
+}
+
+/** Whether its own host has stopped this Redis, for the controller to start it again at once. */
+export const isStoppedByHost = (node: NodeFacts): boolean =>
+  isStoppedByWatchdog(node) || (isStoppedForRoom(node) && endedUnit(node) !== undefined);
 
 /** Chooses a Redis to start when no node can replace the dead primary, preferably that primary. */
 export function redisToStart(
@@ -65,9 +82,7 @@ export function redisToStart(
   // If its host reports the primary's last save, its port may be unreachable: the node opens it to writes by itself.
   const down = [primary, ...others].filter(
     (node) =>
-      hasUnitFailed(node) ||
-      isOursToStart({ status }, node) ||
-      (node === primary && hasSavedForWatchdog(node)),
+      hasUnitFailed(node) || isOursToStart({ status }, node) || (node === primary && hasSavedForHost(node)),
   );
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),
@@ -132,7 +147,7 @@ function hasUnitFailed({ redis, host }: NodeFacts): boolean {
 
 /** True if the controller must start this Redis: fencing stopped it, or it is a local one that has never run. */
 export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): boolean {
-  const isFenced = status.stoppedRedis?.includes(node.name) === true || isStoppedByWatchdog(node);
+  const isFenced = status.stoppedRedis?.includes(node.name) === true || isStoppedByHost(node);
   return (isFenced && endedUnit(node) !== undefined) || isNeverStarted(node);
 }
 
@@ -148,7 +163,7 @@ const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
  * then copy.
  */
 function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
-  if (primary.lastSeen?.aofBytes !== undefined || hasSavedForWatchdog(primary)) return false;
+  if (primary.lastSeen?.aofBytes !== undefined || hasSavedForHost(primary)) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
   // A replica behind the resync guard is safe. An unreachable one that was in sync is at risk: it may still be running.
   return others.some((node) => {
@@ -159,9 +174,10 @@ function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly Nod
   });
 }
 
-/** The watchdog stops Redis with SIGTERM, so one that has exited cleanly has a complete snapshot. */
-function hasSavedForWatchdog(node: NodeFacts): boolean {
-  if (!isStoppedByWatchdog(node) || processEvidence(node.host) !== 'stoppedCleanly') return false;
+/** The host stops Redis with SIGTERM, so one that has exited cleanly has a complete snapshot. */
+function hasSavedForHost(node: NodeFacts): boolean {
+  if (!isStoppedByHost(node) || processEvidence(node.host) !== 'stoppedCleanly') return false;
+  if (isStoppedForRoom(node)) return true;
   const last = journalOf(node.host)?.at(-1);
   return node.memory.isPersistent ?? (last?.event === 'stop' && last.isClean);
 }

@@ -3,11 +3,14 @@
 import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
 import { damagedAof } from '../facts/causes/damaged-aof.ts';
+import { lastFenceOnRecord } from '../facts/clients/admits-nobody.ts';
 import { isVacated } from '../facts/drained-nodes.ts';
 import { replicaStartOf } from '../facts/replication/replica-start.ts';
+import { mayExitUnsaved } from '../facts/replication/server-abilities.ts';
 import { podLoss } from '../findings/pods.ts';
 import { type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { firstAofOf } from '../plan/settings/first-aof.ts';
+import { opensToWrites } from '../plan/settings/write-fence.ts';
 import { lastPersistence } from '../primary/awaited-standby.ts';
 import { cleanStopOf } from '../primary/clean-stop.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
@@ -20,14 +23,18 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
   const { blocked } = pass.plan;
   const { nodes, status } = pass.group;
   const isAnyUp = nodes.some(({ data }) => data !== undefined);
+  const isOpening = pass.plan.actions.some((one) => opensToWrites(one) && one.node === pass.primary?.name);
   return {
     cleanStop: cleanStopOf(pass.group),
     damagedAofs: nodes.flatMap((node) => damagedAof(pass.group, node) ?? []),
     firstAofs: nodes.flatMap((node) => firstAofOf(pass.group, node) ?? []),
     persistence: nodes.flatMap((node) => {
       const isOn = lastPersistence(status, node);
-      return isOn === undefined ? [] : [{ node: node.name, isOn }];
+      const before = status.internal?.persistence?.find((one) => one.node === node.name);
+      const mayLose = node.data === undefined ? before?.mayExitUnsaved : mayExitUnsaved(node.data);
+      return isOn === undefined ? [] : [{ node: node.name, isOn, ...(mayLose && { mayExitUnsaved: true }) }];
     }),
+    lastFence: pass.primary && lastFenceOnRecord(pass.group, pass.primary, isOpening),
     replicaStarts: nodes.flatMap((node) => replicaStartOf(pass.group, node) ?? []),
     vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
     faults: faultsIn(pass, findings),

@@ -106,6 +106,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'kill':
     case 'loadBackup':
     case 'makeRoom':
+    case 'stopFull':
     case 'moveAddress':
     case 'preserve':
     case 'promoteRestored':

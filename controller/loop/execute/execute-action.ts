@@ -105,6 +105,7 @@ export async function executeAction(
     case 'stopReplaced':
     case 'startRedis':
     case 'makeRoom':
+    case 'stopFull':
     case 'allowStop':
     case 'expectAddress':
       return node.host?.runCommand(action.kind, epoch) ?? noHost(node);

@@ -26,6 +26,7 @@
 #   look_at_record (start/record.sh)              $start_line
 #   find_stopped_redis (watchdog/last-resort.sh)  $by, $pids
 #   can_wake_fence (watchdog/dormant-fence.sh)    $stranded
+#   find_last_fence (watchdog/dormant-fence.sh)   $last_fence
 
 # Sets $cpu to the CPU time of a process in hundredths of a second, or to -, and returns 0. It shows whether a
 # Redis that does not answer is computing or hangs.
@@ -91,7 +92,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
 # find_lasting_facts or keep_lasting_facts, and gets the words. What follows --lease is for take_renewal
 # (lease.sh), except "keep", which renews nothing and leaves a long lease as it is.
 observe() { # FINDER WORD... [--lease WORD...]
-  local is_renewed=no held_until=''
+  local is_renewed=no held_until='' last_fence
   local finder='' data cpu lease terms watched started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
@@ -113,6 +114,7 @@ observe() { # FINDER WORD... [--lease WORD...]
   find_stopped_redis
   # Another PID than those that were stopped means that Redis has started again.
   [ -z "$by" ] || case " 0 $pids " in *" $word "*) ;; *) forget_stopped_redis && by='' ;; esac
+  [ "$by" != full ] || ! has_outlived_stop "$watch_pid" || { forget_stopped_redis && by=''; }
   lease='absent - -'
   if [ $watches = yes ] && [ -r "$run/terms" ]; then
     if [ $is_renewed = yes ]; then
@@ -132,6 +134,7 @@ observe() { # FINDER WORD... [--lease WORD...]
     if is_before "$up" "$until"; then watched=armed; elif [ "${watched:-armed}" = armed ]; then watched=carrying-on; fi
     if has_long_lease; then lease="armed $until $terms long=yes"; else lease="$watched $until $terms long=no"; fi
     ! can_wake_fence "$watch_pid" || lease="$lease wakes-fence${stranded:+ stranded}"
+    has_waker "$watch_pid" || ! find_last_fence "$word" || lease="$lease $last_fence"
     # The watchdog closes Redis, so no replica keeps this node taking writes once its lease is over.
     started_pid=none
     [ ! -r "$run/started" ] || read -r started_pid _ <"$run/started" || :
@@ -155,6 +158,7 @@ observe() { # FINDER WORD... [--lease WORD...]
   [ ! -r "$run/ended" ] || { read -r ended <"$run/ended" && ended="ended $ended$newline"; }
   [ ! -r "$run/refusal" ] || ! read -r word <"$run/refusal" || ended="${ended}refusal $word$newline"
   [ "$by" != watchdog ] || ended="${ended}stopped-redis$newline"
+  [ "$by" != full ] || ended="${ended}stopped-full$newline"
   uptime_now
   look_at_containers $probed
   tell_leaving

@@ -10,6 +10,8 @@
 #   $run/fence-held      the hold: until when the fence may stay dormant without a replica
 #   $run/wakes-fence     the waker's heartbeat: the watchdog's PID, when Redis last answered, and perhaps
 #                        "stranded" (has_waker), as in "640 512025"; empty while it cannot connect
+#   $run/last-fence      Redis's PID, the time of the waker's last check, and "awake" if the write fence was
+#                        then in force, as in "812 512025 awake"; it outlasts the waker
 #   $run/waker-promised  the time of the last renewal, while the controller may rely on the waker
 #   $run/waker-requests  a pipe to the waker, for commands of other processes: "PID COMMAND..."
 #   $run/waker-replies   a pipe from redis-cli to the waker
@@ -86,9 +88,27 @@ keep_fence_waker() {
 # unused.
 wake_until_ended() {
   trap : TERM
-  run_fence_waker 3<"$run/waker-replies" 5<>"$run/waker-requests" 4>&1 >/dev/null
+  exec 3<"$run/waker-replies"
+  run_fence_waker 5<>"$run/waker-requests" 4>&1 >/dev/null
   # 3 means that the connection has failed, and disarm (lease.sh) deletes $run/started.
-  [ $? = 3 ] || [ ! -e "$run/started" ] || { echo "$wake_command" && note waker-promised ''; }
+  [ $? = 3 ] || [ ! -e "$run/started" ] || { echo "$wake_command" && note waker-promised '' && note_last_fence; }
+}
+# Notes in $run/last-fence what that last command has left, and closes the connection. The status is unused.
+note_last_fence() {
+  local pid at line awake=''
+  read -r pid at _ <"$run/last-fence" && note last-fence "$pid $at" && echo 'info replication' || return
+  exec >&-
+  while read -r line <&3; do
+    case $line in role:*) awake='' ;; min_slaves_good_slaves:*) awake=awake ;; esac
+  done
+  note last-fence "$pid $at $awake"
+}
+# Sets $last_fence to the probe's word for that file, such as last-fence=512025,awake. Returns 1 if the file
+# is not about the Redis process PID.
+find_last_fence() { # PID
+  local pid at awake
+  { read -r pid at awake <"$run/last-fence"; } 2>/dev/null && [ "$pid" = "$1" ] && is_number "$at" || return 1
+  last_fence=last-fence=$at${awake:+,awake}
 }
 
 # Does the waker's job while that cannot connect, since a controller that relies on it would promote a standby
@@ -159,7 +179,8 @@ make_room() {
 # has failed, and another status if the watchdog has exited or the loop was killed. Its functions:
 #   is_ok COMMAND        returns 0 if Redis replies OK, and leaves the reply in $line
 #   is_alone SECTION...  returns 0 if INFO shows a primary without an online replica whose lag is at most 2 s;
-#                        sets $refuses if Redis refuses writes, and $free to the connections that are left
+#                        sets $awake if the write fence is in force, $refuses if Redis refuses writes,
+#                        $free to the connections that are left, and $process to Redis's PID
 #   is_asked             returns 0 if the process $asker still waits for the reply to its $request
 #
 # Redis refuses writes once every lag is above 3 s, so a lag above 2 s leaves time to wake the fence. It takes
@@ -172,7 +193,7 @@ make_room() {
 run_fence_waker() {
   # shellcheck disable=SC2016
   "$root/bin/bash" -c '
-    uptime=$1 run=$2 watchdog=$3 wake=$4 name="client setname understudy-fence" asker=0
+    uptime=$1 run=$2 watchdog=$3 wake=$4 name="client setname understudy-fence" asker=0 process=
     trap "" PIPE
     is_ok() {
       line=
@@ -181,12 +202,14 @@ run_fence_waker() {
     }
     is_alone() { # SECTION...
       local is_alone=1 room=0
-      refuses=
+      awake= refuses=
       printf "info %s\n" "$@" >&4 && echo "$name" >&4
       while read -r line <&3 || exit 3; do
         case $line in
           role:master?) is_alone=0 ;;
-          min_slaves_good_slaves:0?) ((is_alone)) || refuses=yes ;;
+          min_slaves_good_slaves:0?) awake=awake && { ((is_alone)) || refuses=yes; } ;;
+          min_slaves_good_slaves:*) awake=awake ;;
+          process_id:*) process=${line//[!0-9]} ;;
           connected_clients:* | connected_slaves:*) ((room -= ${line//[!0-9]})) ;;
           maxclients:*) ((room += ${line//[!0-9]})) ;;
           slave*,state=online,*,lag=[0-2][!0-9]* | slave*,state=online,*,lag=-*) is_alone=1 ;;
@@ -203,7 +226,12 @@ run_fence_waker() {
       read -r up _ <"$uptime" && now=$((10#${up/./})) && left=$((held - now)) || exit
       stranded=
       if [ "$line" = OK ]; then
-        if is_alone replication && ((left <= 0)) && is_alone replication; then is_ok "$wake" || exit 3; fi
+        if is_alone replication && ((left <= 0)) && is_alone replication; then
+          is_ok "$wake" || exit 3
+          is_alone replication
+        fi
+        [ -n "$process" ] && [ -z "$awake" ] || is_alone replication server
+        printf "%-39s\n" "$process $now $awake" 1<>"$run/last-fence"
         [ -n "$refuses" ] && is_alone replication clients && [ -n "$refuses" ] && ((free <= 0)) && stranded=stranded
         is_asked && printf "%s\n" "$request" "$name" >&4 &&
           line=$(sed -n "1!{/^OK$/q;/^[A-Z].* /q;};/^id=/{/ name=understudy/!d;};p" <&3)

@@ -4,7 +4,8 @@
 # Redis is stopped only if split brain is possible.
 #
 #   $run/redis-unit     the unit of Redis, from the last renewal
-#   $run/stopped-redis  who has stopped Redis, and its PIDs: "watchdog 640". Emptied once another has started
+#   $run/stopped-redis  who has stopped Redis (or "full", for stop_full), and its PIDs: "watchdog 640". Emptied
+#                       once another has started
 #   $run/stopped-at     when, as an uptime in hundredths of a second
 #
 # Terms and shared globals: deploy/node/README.md.
@@ -87,6 +88,37 @@ stop_in_order() { # UNIT BY; after look_at_redis
   note stopped-redis "$2 $pids"
   within 1 request_stop "$1"
   signal_processes TERM
+}
+
+# The controller's command stop-full, for a primary that refuses writes and admits nobody, not even the waker
+# (docs/design/fencing.md#a-primary-that-admits-nobody). It sends SIGTERM without a stop job, whose timeout
+# would kill Redis: one that cannot save goes on, with its data. Exits with a verdict if it sends no signal.
+stop_full() { # UNIT
+  local shown by pids at left last_fence answer redis_host redis_port
+  local terms deadline peers units longest peer peer_seconds=1
+  look_at_redis "$1" || unknown 'systemd does not answer'
+  find_stopped_redis
+  [ "$by" != full ] || { read -r at <"$run/stopped-at" && time_until $((at + 6000)) && [ $left -le 0 ]; } ||
+    unknown 'Redis was told to save and exit within the last minute. If it still runs, see its log'
+  pids=${shown#*MainPID=}
+  pids=${pids%%"$newline"*}
+  find_last_fence "$pids" && ask_here "$1" || unknown 'the watchdog does not know this Redis'
+  case $answer in *role:*) refuse RedisAnswers 'Redis answers on its own machine, so it was not stopped' ;; esac
+  read_terms || unknown 'no watchdog is armed'
+  case $(for peer in $(IFS=,; echo $peers); do ask_peer "$peer" info replication & done) in
+    *master_link_status:up*_io_seconds_ago:[0-4]"$cr"* | *'max number of clients'*)
+      refuse RedisAnswers 'Redis may have a replica and accept writes, so it was not stopped'
+      ;;
+  esac
+  uptime_now
+  hundredths "$up"
+  note stopped-at "$hundredths" && note stopped-redis "full $pids" || unknown "cannot write to $run"
+  signal_processes TERM || unknown 'Redis has exited'
+}
+# Returns 0 if Redis has answered the waker of the watchdog PID long after stop_full, so it will not exit.
+has_outlived_stop() { # PID
+  local answered stranded at
+  has_waker "$1" && read -r at <"$run/stopped-at" && [ "$answered" -gt $((at + stop_limit)) ]
 }
 
 # Deals with a Redis that still runs $stop_limit after the watchdog stopped it: one that cannot save gives up

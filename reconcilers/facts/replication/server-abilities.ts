@@ -63,3 +63,7 @@ export const mayRunCommands = (view: ServerView, ...names: readonly string[]): b
 /** Whether a clean stop saves its data. */
 export const isPersistent = ({ config }: ServerView): boolean =>
   config.save !== '' || config.appendonly !== 'no';
+
+/** Whether a Redis with persistence may exit on SIGTERM without all its data on disk. A failed AOF does not hold it. */
+export const mayExitUnsaved = ({ allSettings, isAofFailing }: ServerView): boolean =>
+  isAofFailing === true || /nosave|force/.test(allSettings?.['shutdown-on-sigterm'] ?? '');

@@ -5,6 +5,7 @@
  */
 
 import type { Action, Effect, EffectOf } from '../../action.ts';
+import { hasLostWaker } from '../../facts/clients/admits-nobody.ts';
 import {
   awakeFence,
   dormantFence,
@@ -89,6 +90,8 @@ export function liftWriteFence(group: GroupFacts, primary: NodeFacts): EffectOf<
 
 /** True if the lift can wait until status is written: the fence refuses no write now, and no node is about to stop. */
 export function canLiftWait({ nodes }: GroupFacts, node: NodeFacts): boolean {
+  // This one must wait. The next controller gets no connection, and would restart a Redis that it takes to be fenced.
+  if (hasLostWaker(node)) return true;
   if (node.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
   return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }

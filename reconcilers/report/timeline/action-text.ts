@@ -64,6 +64,8 @@ export function actionText(action: Action): string {
       return `Stop the script that blocks Redis on ${action.node} (SCRIPT KILL).`;
     case 'makeRoom':
       return `Disconnect the clients of ${action.node}: it refuses writes, and at maxclients admits no controller or replica.`;
+    case 'stopFull':
+      return `Restart Redis on ${action.node} with its data: it refuses writes, and at maxclients admits nobody.`;
     case 'stopReplaced':
       return `Stop Redis on the replaced primary ${action.node}: it turns the controller away.`;
     case 'assignStandby':

@@ -59,6 +59,7 @@ export const excuses = {
   // controller).
   'second-primary-out-of-reach': { row: 'No controller is at work', checkers: ['simulator', 'chaos'] },
   // Downtime exceeds its bound, and the primary is at maxclients with neither a waker nor a controller connected.
+  // Nobody may restart it: it cannot save, its host is unreachable, or it may accept writes for all that anybody has seen.
   'nobody-admitted': { row: 'A primary fences itself', checkers: ['simulator'] },
   // No controller on a node leads for over 20 s, but the last fault or repair is at most 20 s old.
   'election-restarted': { row: 'No controller is at work', checkers: ['simulator'] },

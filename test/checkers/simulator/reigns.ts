@@ -1,6 +1,6 @@
 import type { Status } from '../../../crd/status.ts';
 import { missingFrom } from '../../support/node/history.ts';
-import type { Server } from '../../support/node/server.ts';
+import { admitsNobody, isShut, type Server } from '../../support/node/server.ts';
 import type { Bench, Breach } from './bench.ts';
 import type { Witnesses } from './outages.ts';
 import { Outages } from './outages.ts';
@@ -73,8 +73,11 @@ export class Reigns {
   /** Its Redis is stopped, or its machine switched off. */
   ending(name: string, by: string, late: boolean): void {
     const { stage, store } = this.#bench;
-    if (store.status.currentPrimary === name)
-      this.#judge(stage.server(name), `${by} ends ${name}'s Redis`, late);
+    const server = stage.server(name);
+    // Only a restart brings such a primary back into service.
+    const isOutOfService = admitsNobody(server) && server.process === 'running' && isShut(server, stage.now);
+    if (store.status.currentPrimary === name && !isOutOfService)
+      this.#judge(server, `${by} ends ${name}'s Redis`, late);
     if (!late) this.#outages.ended(name);
   }
 

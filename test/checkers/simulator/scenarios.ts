@@ -103,6 +103,19 @@ export const scenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a primary at maxclients loses its controller, its waker and its standby',
+    setting: withWatchdog,
+    minutes: 6,
+    foundAs: 'standstill',
+    leader: 'a',
+    events: [
+      { at: 10, fault: 'fillClients', node: 'a', lasts: 400 },
+      { at: 20, fault: 'kill', lasts: 3 },
+      { at: 21, fault: 'restartWatchdog', node: 'a' },
+      { at: 22, fault: 'crash', node: 'b' },
+    ],
+  },
+  {
     name: 'a watchdog stops a primary at maxclients while the controller is away',
     setting: withWatchdog,
     minutes: 2,

@@ -1,6 +1,6 @@
 import { missingFrom } from '../../support/node/history.ts';
 import type { Server } from '../../support/node/server.ts';
-import { isThere, takesWrites } from '../../support/node/server.ts';
+import { admitsNobody, isThere, takesWrites } from '../../support/node/server.ts';
 import { hasStoppedRedis, watchdogFence } from '../../support/node/watchdog.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
@@ -25,9 +25,6 @@ interface Way {
   readonly text: string;
   readonly excuse?: SimulatorExcuse | undefined;
 }
-
-const admitsNobody = ({ isFull, keptByWatchdog, connections }: Server): boolean =>
-  isFull && !keptByWatchdog.has('waker') && [...connections.values()].every(({ isHalfOpen }) => isHalfOpen);
 
 /**
  * Availability: where a node could safely accept writes, one does so again within a bound. No node does, and for all
@@ -191,7 +188,10 @@ export class Standstills {
         ? undefined
         : {
             text: `${primary} could`,
-            excuse: admitsNobody(old) ? 'nobody-admitted' : this.#stoppedSuccessor(old),
+            excuse:
+              admitsNobody(old) && !(hostAnswers && this.#isSafeToRestart(old))
+                ? 'nobody-admitted'
+                : this.#stoppedSuccessor(old),
           };
     if (!hostAnswers) return undefined;
     const heirs = [...stage.servers.values()].filter((other) => this.#couldLead(other, old, leader));
@@ -206,6 +206,17 @@ export class Standstills {
     return heirs.length === 0
       ? undefined
       : { text: 'a replica has the data', excuse: 'standby-not-known-in-sync' };
+  }
+
+  /** It can save, a connection has seen its write fence in force, and nothing may be its replica unseen. */
+  #isSafeToRestart(old: Server): boolean {
+    const { stage, store } = this.#bench;
+    const { lastFence: byWaker, leaseUntil } = stage.machine(old.name);
+    if (leaseUntil === undefined || byWaker?.incarnation !== old.incarnation) return false;
+    const byController = store.status.internal?.lastFence;
+    const isSeen = byController === undefined ? byWaker.isAwake : byController.awakeAfter !== undefined;
+    const canSave = !old.savesFail && !old.isDiskFailing && !old.isOutsideUnit;
+    return isSeen && canSave && ![...stage.servers.values()].some((other) => other !== old && other.isFull);
   }
 
   /** A controller that has never seen the primary cannot tell how much that wrote while the replica was away. */

@@ -26,6 +26,10 @@ export const undone: readonly Undone[] = [
     mutation: { 'make-room': 'false' },
   },
   {
+    scenario: 'a primary at maxclients loses its controller, its waker and its standby',
+    mutation: { 'stop-full': 'false' },
+  },
+  {
     scenario: 'a replaced primary that turns the controller away rejoins, and takes its role back',
     mutation: { 'stop-replaced': '[]' },
   },

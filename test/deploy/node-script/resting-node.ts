@@ -46,8 +46,8 @@ export async function restingNode(
   /** Its process group stands in for the cgroup of its unit. */
   const signalAll = async (signal: NodeJS.Signals) => process.kill(-(await pid()), signal);
   /** As systemd does after it has killed every process of the unit. */
-  const restart = async () => {
-    await signalAll('SIGKILL');
+  const restart = async (signal: NodeJS.Signals = 'SIGKILL') => {
+    await signalAll(signal);
     await watchdog;
     watchdog = start();
   };

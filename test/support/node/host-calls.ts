@@ -11,7 +11,15 @@ import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
 import { assignStandby } from './start-hook.ts';
 import { beginStop, crash, isInDoubt, isPastGate, isUnknown, type SimUnit, watchGate } from './unit.ts';
-import { hasWatchdog, makeRoom, notePromise, renew, restartWatchdog } from './watchdog.ts';
+import {
+  hasWatchdog,
+  makeRoom,
+  mayStopFull,
+  notePromise,
+  renew,
+  restartWatchdog,
+  stopFull,
+} from './watchdog.ts';
 
 export interface HostCall {
   readonly verb: string;
@@ -129,6 +137,7 @@ export abstract class HostCalls extends HostDouble {
       if (command === 'allowStop') machine.leaving = 'goes';
       if (command === 'expectAddress') this.#stage.expectAddress(machine.name);
       if (command === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);
+      if (command === 'stopFull') return this.#stopFull();
       if (command === 'stopReplaced') return this.#stopRedis({ sparesWorking: false });
       return command === 'stopRedis' ? this.#stopRedis({ sparesWorking: true }) : done;
     };
@@ -178,6 +187,14 @@ export abstract class HostCalls extends HostDouble {
     if (stubborn.length > 0) return refused('UnitDoesNotStop', stubborn.join(', '));
     if (this.#units(names).some(isInDoubt)) return { ...lost, message: 'its container may still run' };
     return left.length === 0 ? done : { ...lost, message: `${left.join(', ')} is still stopping` };
+  }
+
+  #stopFull(): Outcome {
+    const node = this.#stage.watchdogNode(this.machine.name);
+    if (!mayStopFull(node)) return refused('RedisAnswers', 'its Redis answers there, or may have a replica');
+    this.endingRedis();
+    stopFull(node);
+    return done;
   }
 
   #stopRedis({ sparesWorking }: { sparesWorking: boolean }): Outcome {

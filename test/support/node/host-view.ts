@@ -4,7 +4,7 @@ import { cpuSecondsOf, type Server } from './server.ts';
 import type { Stage } from './stage.ts';
 import { hookView } from './start-hook.ts';
 import { unitView } from './unit.ts';
-import { hasStoppedRedis, leaseView } from './watchdog.ts';
+import { hasStoppedFull, hasStoppedRedis, leaseView } from './watchdog.ts';
 
 export const redisUnitName = 'redis-server.service';
 
@@ -22,6 +22,7 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     ...hookView(stage.server(node)),
     lease: leaseView(stage.watchdogNode(node)),
     ...(hasStoppedRedis(machine, stage.server(node)) && { redisStoppedByWatchdog: true }),
+    ...(hasStoppedFull(machine, stage.server(node)) && { redisStoppedForRoom: true }),
     uptimeSeconds: (stage.now - at) / 1000,
     ...(refusal && { refusal }),
     ...(stoppedAt !== undefined && { stoppedByWatchdogSeconds: (stage.now - stoppedAt) / 1000 }),

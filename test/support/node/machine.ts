@@ -68,6 +68,10 @@ export interface Machine {
   hasPromised?: boolean;
   /** The incarnation of the Redis that its watchdog has stopped. */
   stoppedRedis?: number | undefined;
+  /** The incarnation of the Redis that `stop-full` has stopped. */
+  stoppedFull?: number | undefined;
+  /** The write fence of that incarnation, when (ms) the waker last saw it. */
+  lastFence?: { readonly incarnation: number; readonly at: number; readonly isAwake: boolean } | undefined;
   /** Until when (ms) the watchdog leaves a dormant write fence to the controller. */
   fenceHeldUntil: number;
   /** Until then (ms) its watchdog stands still, because the machine is or was just suspended. */

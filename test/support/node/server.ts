@@ -294,6 +294,10 @@ export function dropClients(server: Server): void {
 export const admits = ({ process, isFull }: Server): boolean =>
   (process === 'running' || process === 'loading') && !isFull;
 
+/** It is at `maxclients`, and neither a controller nor the waker has a connection. */
+export const admitsNobody = ({ isFull, keptByWatchdog, connections }: Server): boolean =>
+  isFull && !keptByWatchdog.has('waker') && [...connections.values()].every(({ isHalfOpen }) => isHalfOpen);
+
 /** How long (ms) a script keeps the others waiting before Redis replies BUSY (redis.conf: busy-reply-threshold). */
 const busyAfterMs = 5_000;
 

@@ -321,6 +321,8 @@ export class Stage {
     machine.shutdown = undefined;
     machine.watchdogResumesAt = 0;
     machine.stoppedRedis = undefined;
+    machine.stoppedFull = undefined;
+    machine.lastFence = undefined;
     machine.hasPromised = false;
     if (on) {
       machine.boots += 1;

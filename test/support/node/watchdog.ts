@@ -1,5 +1,10 @@
 import type { LeaseOptions } from '../../../controller/ports/host.ts';
-import { awakeFence, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
+import {
+  awakeFence,
+  fenceDelayMs,
+  fenceValues,
+  requiredReplicas,
+} from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
 import { endingMs, leaseExtensionMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
@@ -38,6 +43,7 @@ function replaceWatchdog(node: WatchdogNode, startsAt: number): void {
   if (hasWaker(node) && server.role === 'primary') {
     Object.assign(server.config, awakeFence);
     machine.hasPromised = false;
+    noteFence(node);
   }
   server.keptByWatchdog.clear();
   machine.watchdog = { ...freshWatchdog(startsAt, sampledAt), sampledId };
@@ -101,6 +107,37 @@ export function makeRoom(node: WatchdogNode): void {
   node.server.keptByWatchdog.add('waker');
 }
 
+function noteFence({ machine, server, now }: WatchdogNode): void {
+  if (server.process !== 'running') return;
+  machine.lastFence = { incarnation: server.incarnation, at: now, isAwake: requiredReplicas(server) > 0 };
+}
+
+function lastFenceView(node: WatchdogNode): Pick<LeaseView, 'lastFence'> {
+  const { machine, server } = node;
+  const { lastFence } = machine;
+  if (hasWaker(node) || !isThere(server) || server.isOutsideUnit) return {};
+  if (lastFence?.incarnation !== server.incarnation) return {};
+  return { lastFence: { at: (lastFence.at - machine.boot.at) / 1000, isAwake: lastFence.isAwake } };
+}
+
+/** Whether `stop-full` sends its signal. The host cannot see whether Redis accepts writes. */
+export function mayStopFull(node: WatchdogNode): boolean {
+  const { server, peers, now } = node;
+  const mayReplicate = ({ isFull, link, heardAt, process }: Server): boolean =>
+    process === 'running' && (isFull || (link === 'up' && now - heardAt < fenceDelayMs));
+  return lastFenceView(node).lastFence !== undefined && !admits(server) && !peers().some(mayReplicate);
+}
+
+/** A Redis that cannot save goes on. */
+export function stopFull({ machine, server, now }: WatchdogNode): void {
+  if (server.savesFail || server.process !== 'running') return;
+  machine.stoppedFull = server.incarnation;
+  endProcess(server, 'stopped', now);
+}
+
+export const hasStoppedFull = (machine: Machine, server: Server): boolean =>
+  machine.stoppedFull === server.incarnation && !isThere(server);
+
 /** A hold on the write fence begins the promise, and a renewal that finds no waker ends it. */
 export function notePromise(node: WatchdogNode, { holdsFence }: LeaseOptions): void {
   if (!hasWaker(node)) node.machine.hasPromised = false;
@@ -156,6 +193,7 @@ export function leaseView(node: WatchdogNode): LeaseView {
     ...(hasWaker(node) && node.server.process === 'running' && { wakesFence: true }),
     ...(node.machine.findsNoRedis === true && { findsNoRedis: true }),
     ...(isStranded(node) && { isStranded: true }),
+    ...lastFenceView(node),
     ...(knowsItsRole(node) && { stopsRedis: true }),
     killAfterSeconds,
   };
@@ -172,6 +210,7 @@ export function runWatchdog(node: WatchdogNode): void {
   if (!machine.isSupported) return;
   if (hasWaker(node)) wakeFence(node);
   else keepPromise(node);
+  if (hasWaker(node)) noteFence(node);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchdogHaste);
   const isClosed = Number(server.config['min-replicas-to-write']) === watchdogFence;
   if (admits(server) && server.role === 'replica' && now < (machine.longLeaseUntil ?? 0))

@@ -217,6 +217,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       // A local node has no stop hook, no watchdog and no virtual IP, so there is nothing to do.
       case 'allowStop':
       case 'makeRoom':
+      case 'stopFull':
       case 'expectAddress':
         return { kind: 'done' };
     }

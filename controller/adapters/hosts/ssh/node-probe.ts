@@ -93,6 +93,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     ...(endedAt === undefined ? {} : { stoppedByWatchdogSeconds: Math.max(0, uptime - endedAt) }),
     ...(from !== undefined && { refusal: { from: Number(from), until: Number(until) } }),
     ...(byKey.has('stopped-redis') && { redisStoppedByWatchdog: true }),
+    ...(byKey.has('stopped-full') && { redisStoppedForRoom: true }),
     lease,
   };
 }
@@ -173,6 +174,8 @@ function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   if (state === undefined) return undefined;
   const waking = flags.includes('wakes-fence') ? { wakesFence: true } : {};
   const stranded = flags.includes('stranded') ? { isStranded: true } : {};
+  const [, at, awake] = / last-fence=(\d+)(,awake)?(?: |$)/.exec(text ?? '') ?? [];
+  const last = at === undefined ? {} : { lastFence: { at: Number(at) / 100, isAwake: awake !== undefined } };
   const stop = flags.includes('stops-redis') ? { stopsRedis: true } : {};
   const search = flags.includes('finds-no-redis') ? { findsNoRedis: true } : {};
   const seconds = /^kills-after=(\d+)$/.exec(flags.at(-1) ?? '')?.[1];
@@ -180,5 +183,5 @@ function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const longFlag = flags.find((flag) => flag.startsWith('long='));
   const long = longFlag === undefined ? {} : { isLong: longFlag !== 'long=no' };
   if (optionsHash === undefined || optionsHash === '-') return { state };
-  return { state, optionsHash, ...waking, ...stranded, ...stop, ...search, ...long, ...kill };
+  return { state, optionsHash, ...waking, ...stranded, ...last, ...stop, ...search, ...long, ...kill };
 }

@@ -5496,6 +5496,21 @@ spec:
                           isOn:
                             description: It has save points or an AOF
                             type: boolean
+                          mayExitUnsaved:
+                            description: It may exit on SIGTERM without saving everything
+                            type: boolean
+                    lastFence:
+                      description: The write fence of a primary at maxclients, if a controller saw it later than its watchdog
+                      type: object
+                      required:
+                        - node
+                      properties:
+                        node:
+                          description: Name of the primary
+                          type: string
+                        awakeAfter:
+                          description: "The node's uptime at the watchdog's last check. Absent: the fence may be off or dormant"
+                          type: number
                     vacated:
                       description: The drained nodes that the primary has left, so that their maintenance may have begun
                       type: array

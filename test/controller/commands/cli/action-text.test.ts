@@ -48,6 +48,7 @@ const actions: { readonly [Kind in Action['kind']]: readonly [Extract<Action, { 
   cutPower: [{ kind: 'cutPower', node: 'ct100' }, /Drill: switch ct100 off/],
   assignStandby: [{ kind: 'assignStandby', node: 'ct100' }, /ct100 that its Redis is no longer the primary/],
   makeRoom: [{ kind: 'makeRoom', node: 'ct100' }, /Disconnect the clients of ct100/],
+  stopFull: [{ kind: 'stopFull', node: 'ct100' }, /Restart Redis on ct100 with its data/],
   stopReplaced: [{ kind: 'stopReplaced', node: 'ct100' }, /Stop Redis on the replaced primary ct100/],
   allowStop: [{ kind: 'allowStop', node: 'ct100' }, /Let Redis stop on ct100/],
   startRedis: [{ kind: 'startRedis', node: 'ct100' }, /[Ss]tart Redis/],

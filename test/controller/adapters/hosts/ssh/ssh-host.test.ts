@@ -499,6 +499,19 @@ test('how long ago the watch stopped programs is told until the machine restarts
   assert.deepEqual([view.uptimeSeconds, view.refusal], [1000, { from: 940.25, until: 970 }]);
 });
 
+test("a probe shows the waker's last sight of the write fence, and a stop for lack of room", async (context) => {
+  const answer = forcedNode(fresh(), (args) => {
+    const units = ['redis-server.service', 'bot.service', 'second.service'];
+    const blocks = units.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
+    const lease = 'lease armed 1010.00 ab long=no last-fence=94050,awake kills-after=3';
+    const facts = [`boot ${bootId}`, 'uptime 1000.00', 'epoch 3', lease, 'stopped-full'];
+    return args[0] === 'observe' ? [...facts, ...blocks, 'done'].join('\n') : undefined;
+  });
+  const view = await hostAt(context, (await startServer(context, { answer })).login()).observe();
+  assert.ok(view.state === 'answers' && view.redisStoppedForRoom === true, inspect(view));
+  assert.deepEqual(view.lease?.lastFence, { at: 940.5, isAwake: true });
+});
+
 test('a reader that stops in the middle of a snapshot closes its channel', {
   timeout: 30_000,
 }, async (context) => {
