@@ -425,15 +425,13 @@ const waits: readonly ExcusedScenario[] = [
   },
   {
     excuse: 'nobody-admitted',
-    name: 'a primary at maxclients loses its waker and its controller, and its standby returns at maxclients',
-    setting: { ...plain, leaseSeconds: 15 },
+    name: 'a primary at maxclients that never had a waker loses its controller and its standby',
+    setting: { ...plain, leaseSeconds: 15, watchdog: 'noWaker' },
     minutes: 6,
     events: [
       { at: 10, fault: 'fillClients', node: 'a', lasts: 340 },
       { at: 20, fault: 'kill', lasts: 3 },
-      { at: 21, fault: 'restartWatchdog', node: 'a' },
-      { at: 22, fault: 'crash', node: 'b', lasts: 2 },
-      { at: 27, fault: 'fillClients', node: 'b', lasts: 320 },
+      { at: 22, fault: 'crash', node: 'b' },
     ],
   },
   {
