@@ -78,9 +78,10 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
       });
 
   it('is left alone by a watchdog that is being removed', async (t) => {
-    const { stage, client, signalAll, setting } = await dormantNode(t);
+    const { stage, client, pid, setting } = await dormantNode(t);
+    const watchdog = await pid();
     await rm(join(stage.folder, run, 'started'));
-    await signalAll('SIGTERM');
+    process.kill(-watchdog, 'SIGTERM');
     const isGone = async () => !/ name=understudy-fence /.test(String(await client.call('CLIENT', 'LIST')));
     await until('the waker has left', isGone, patiently);
     assert.equal(await setting(lag), '0');
