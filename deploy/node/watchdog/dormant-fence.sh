@@ -103,7 +103,7 @@ note_last_fence() {
   done
   note last-fence "$pid $at $awake"
 }
-# Sets $last_fence to the probe's word for that file, such as last-fence=512025,awake. Returns 1 if the file
+# Sets $last_fence to the probe's word for that file, last-fence=TIME[,awake]. Returns 1 if the file
 # is not about the Redis process PID.
 find_last_fence() { # PID
   local pid at awake
