@@ -175,6 +175,7 @@ export const catalogue: readonly Row[] = [
   [weakened.partitionAtMaxclients, gate],
   [weakened.merelyFull],
   [weakened.fencedAndFull],
+  [weakened.admitsNobody],
   [controller.cutOffFromPrimary, 'variant', gate],
   [controller.cutOffFromReplica, 'variant'],
   [controller.cutOffFromBoth, gate],

@@ -251,3 +251,31 @@ export const fencedAndFull: Scenario = {
     return { primary };
   },
 };
+
+export const admitsNobody: Scenario = {
+  name: 'full-primary-restarted',
+  about:
+    'A primary at maxclients loses its controller, its waker and its replica, and is restarted with its data.',
+  ...afterSetup,
+  group: { ...afterSetup.group, failover: { leaseSeconds: 30 } },
+  async run(stage, { primary, standby }) {
+    await stage.traffic?.stop();
+    await startWriter(stage, primary);
+    await stage.writeFenced(primary);
+    await startLeak(stage, primary);
+    // The leak takes the place of every connection that ends. With its lease, the watchdog leaves Redis running.
+    await stage.stopController();
+    await stage.on(primary, `systemctl restart ${watchdog}`);
+    await stage.on(standby, 'systemctl stop redis-server');
+    const restarted = stage.logged('the restart', (line) => JSON.stringify(line).includes('stopFull'));
+    stage.startController();
+    await restarted;
+    await until(`Redis on ${primary} has room`, async () => !(await isFull(stage, primary)), {
+      everyMs: 250,
+    });
+    await writerWrites(stage, primary);
+    await stage.on(standby, 'systemctl start redis-server');
+    await protectedAgain(stage, primary);
+    return { primary };
+  },
+};
