@@ -102,7 +102,7 @@ stop_full() { # UNIT
     unknown 'Redis was told to save and exit within the last minute. If it still runs, see its log'
   pids=${shown#*MainPID=}
   pids=${pids%%"$newline"*}
-  find_last_fence "$pids" && ask_here "$1" || unknown 'the watchdog does not know this Redis'
+  { find_last_fence "$pids" && ask_here "$1"; } || unknown 'the watchdog does not know this Redis'
   case $answer in *role:*) refuse RedisAnswers 'Redis answers on its own machine, so it was not stopped' ;; esac
   read_terms || unknown 'no watchdog is armed'
   case $(for peer in $(IFS=,; echo $peers); do ask_peer "$peer" info replication & done) in
@@ -112,7 +112,7 @@ stop_full() { # UNIT
   esac
   uptime_now
   hundredths "$up"
-  note stopped-at "$hundredths" && note stopped-redis "full $pids" || unknown "cannot write to $run"
+  { note stopped-at "$hundredths" && note stopped-redis "full $pids"; } || unknown "cannot write to $run"
   signal_processes TERM || unknown 'Redis has exited'
 }
 # Returns 0 if Redis has answered the waker of the watchdog PID long after stop_full, so it will not exit.
