@@ -20,9 +20,9 @@ $exited" "$2" working "$3" | grep '^[^#]' | grep -v ' group-redis$') || return 1
     case $1 in *"$id@;@"*) is_down=no ;; esac
   done
   while read -r id pid name policy; do
-    # A container that still has its policy is left to the engine.
-    { [ "$pid $policy" = '0 no' ] && ended=$(last_exit_of "$id"); } || continue
-    is_restart_due "$id" "$name" "${ended%% *}" || continue
+    # A container that still has its policy is left to the engine. One that never had any may be a one-off job.
+    { [ "$pid $policy" = '0 no' ] && read_policy "$id" "$name" && ended=$(last_exit_of "$id"); } || continue
+    [ "${policy%:*} ${ended%% *}" != 'on-failure 0' ] || continue
     ask_engine 3 start "$id" >/dev/null
     [ $is_down = no ] || program_exit=$ended
     restarted="$restarted$id 0 $name
@@ -48,12 +48,6 @@ last_exit_of() { # ID
   ask_engine 3 container inspect \
     --format '{{.State.Status}} {{.State.ExitCode}} {{json .State.StartedAt}} {{json .State.FinishedAt}}' "$1" |
     tr -d '"' | sed -En 's/^(exited|stopped) //p' | grep .
-}
-
-# A container without a policy may be a one-off job, which must not run again.
-is_restart_due() { # ID NAME CODE
-  local policy
-  read_policy "$1" "$2" && [ "${policy%:*} $3" != 'on-failure 0' ]
 }
 
 # Call this once the new processes are recorded. Until then the program looks down, which would count as another exit.
