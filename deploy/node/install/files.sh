@@ -50,6 +50,21 @@ take() { # FILE
   durable "$root${1%/*}"
   say "removed $1"
 }
+take_wants() { # FILE: the links by which other units want this one
+  local link name="${1##*/}"
+  set +f
+  set -- "$root"/etc/systemd/system/*.wants/"$name"
+  set -f
+  for link; do [ ! -L "$link" ] || rm -f "$link"; done
+}
+# The file goes first, so that the stop does not run the unit's ExecStop=.
+take_wanted_unit() { # FILE
+  [ -e "$root$1" ] || systemd is-active --quiet -- "${1##*/}" || return 0
+  take_wants "$1"
+  take "$1"
+  reload_units
+  systemd stop -- "${1##*/}" 2>/dev/null || :
+}
 
 put_script() {
   put "$script" 755 <"$root$script.given"

@@ -25,24 +25,10 @@ TimeoutStopSec=$((hold + 10))
 [Install]
 WantedBy=$redis
 END
-  [ $changed = no ] || { label "$handover" && take_wants; }
+  [ $changed = no ] || { label "$handover" && take_wants "$handover"; }
   reload_units
   make_folder "/etc/systemd/system/$redis.wants"
   systemd enable --quiet --now -- "${handover##*/}"
   durable "$root/etc/systemd/system/$redis.wants"
 }
-take_wants() {
-  local link
-  set +f
-  set -- "$root"/etc/systemd/system/*.wants/"${handover##*/}"
-  set -f
-  for link; do [ ! -L "$link" ] || rm -f "$link"; done
-}
-# Its file goes first: without it, a stop does not wait for anything.
-take_handover() {
-  [ -e "$root$handover" ] || systemd is-active --quiet -- "${handover##*/}" || return 0
-  take_wants
-  take "$handover"
-  reload_units
-  systemd stop -- "${handover##*/}" 2>/dev/null || :
-}
+take_handover() { take_wanted_unit "$handover"; }

@@ -86,8 +86,7 @@ guard_all() { # REDISUNIT DATADIR UNIT...
   [ "$(in_conf warm)" = "$(wanted_warm)" ] || { put_conf "$(wanted_warm)" "$@" && label "$conf"; }
   unlock_group
   put_handover
-  # A guard does not keep an engine from starting a container.
-  sh "$root$script" take-policies "$group" "$@" </dev/null
+  put_policy_check
   rm -f "$root$conf.begun"
 }
 
@@ -141,6 +140,7 @@ release_containers() {
 
 remove_group() {
   take_handover
+  take_policy_check
   take_start_hook
   take_old_address ''
   # Without it, Redis would not start after the next boot.
@@ -152,7 +152,8 @@ remove_group() {
   take_other_guards
   take_reset
   reload_units
-  rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers" "$root/var/lib/understudy/$group/ignored-gates"
+  rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers" "$root/var/lib/understudy/$group/ignored-gates" \
+    "$root/var/lib/understudy/$group/independent-containers"
   [ ! -d "$root/var/lib/understudy/$group" ] || say "kept: /var/lib/understudy/$group (epoch, copies)"
 }
 

@@ -6,11 +6,14 @@
 #   #elsewhere ID                       a container whose process is not on this machine
 #   ...                                 the lines of container-redis.awk
 #   #had NAME                           a container that the unit has had since it was last down
+#   #independent NAME                   one that has run without the unit (container-stopped.awk)
+#   #first-check                        nothing is known yet of which those are
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
+#   #oneshot, #no-process               the unit has that type, or is active without a process
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
-# BEGAN is an uptime in hundredths of a second, and the variable `boot` is the time of the boot. `state` is that of
-# track_containers, and `main_began` is the BEGAN of the unit's main process.
+# BEGAN is an uptime in hundredths of a second, the variable `boot` is the time of the boot, and `uptime` the seconds
+# since. `state` is that of track_containers, and `main_began` is the BEGAN of the unit's main process.
 #
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
@@ -33,6 +36,10 @@ $1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else recorded[$2] = 1; next }
 $1 == "#taken" { if (NF < 6) taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
 $1 == "#had" { had[$2] = 1; next }
+$1 == "#independent" { independent[$2] = 1; next }
+$1 == "#first-check" { is_first_check = 1; next }
+$0 == "#oneshot" { is_oneshot = 1; next }
+$0 == "#no-process" { has_no_process = 1; next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
@@ -57,11 +64,12 @@ END {
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; script = scripts[l]; read_line(lines[l]) }
   find_candidates()
-  if (task == "stopped") { print_stopped(); exit }
+  for (c = 1; c <= count; c++) if (is_followed[c] && is_started[c]) owned[id[c]] = 1
+  if (has_no_process) own_detached_program()
+  if (task == "stopped") { print_verdicts(); exit }
   for (c = 1; c <= count; c++) {
     if (is_leftover(c)) continue
-    if (is_followed[c] && is_started[c]) owned[id[c]] = 1
-    if (id[c] in owned || id[c] in recorded) {
+    if (is_own(c)) {
       redis = foreign_redis(c)
       print id[c], pid[c], name[c], (redis != "" ? redis : is_replaced(c) ? "replaced" : policy[c])
       if (is_program[c] && redis == "") print "#program", id[c]
@@ -70,6 +78,7 @@ END {
   }
 }
 
+function is_own(c) { return id[c] in owned || id[c] in recorded }
 function own(c) {
   owned[id[c]] = 1
   if (is_main_call()) is_program[c] = 1
@@ -156,8 +165,10 @@ function read_call(program,    at, is_compose, verb, c) {
     if (verb !~ /^(run|create|up|start|attach|exec)$/ || has_printed++) return
     sub(/-.*/, "", program)
     print program, words(first, at)
-  } else if (task == "stopped") match_stopped(is_compose, verb, at)
-  else if (program == "conmon") {
+    return
+  }
+  match_named(is_compose, verb, at)
+  if (program == "conmon") {
     for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) own(c)
   } else if (is_compose) match_compose(verb, at)
   else if (verb ~ /^(run|create)$/) match_new(at + 1)
@@ -187,12 +198,14 @@ function names(at, c, only_first,    other) {
 function is_name(argument, c) { return argument == name[c] || (length(argument) >= 12 && index(id[c], argument) == 1) }
 function is_since(time, since) { return since > 0 && time >= since - slack }
 # True if a command of the unit that was not seen to run can have started the container. Anybody may restart a database
-# that a script names, so a late start counts only for a container that the unit follows or has had. On a shared engine,
-# the same command also names another node's container.
+# that a script names, so a late start counts only for a container that the unit has created, follows or has had. On a
+# shared engine, the same command also names another node's container.
 function is_of_this_run(c) {
   if (id[c] in is_elsewhere && (state == "down" || !is_since(started[c], began))) return 0
-  return source == "main" || (is_since(started[c], began) && (started[c] < window_end || is_followed[c] || name[c] in had))
+  if (source == "main") return 1
+  return is_since(started[c], began) && (is_early(started[c]) || is_early(created[c]) || is_followed[c] || name[c] in had)
 }
+function is_early(time) { return is_since(time, began) && time < window_end }
 function is_new(c) { return is_since(created[c], began) && !(id[c] in taken) && (source == "client" || (created[c] < window_end && is_of_this_run(c))) }
 
 function is_attaching(verb, at) { return verb == "attach" || (verb == "start" && words(at, last) ~ / (-i?ai?|--attach)( |=|$)/) }

@@ -19,6 +19,7 @@
 
 container_owner() {
   cat "$parts/units/container-redis.awk"
+  cat "$parts/units/container-named.awk"
   cat "$parts/units/container-stopped.awk"
   cat "$parts/units/container-owner.awk"
 }
@@ -121,10 +122,11 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
     describe_processes "$1"
     describe_redis
     list_recorded
+    cat "$(independent_file)" || echo '#first-check'
     cat "$record/redis" "$record/history" "$record/declared"
     printf '%s\n' "$2"
   } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" \
-    -v task="$task" "$(container_owner)"
+    -v uptime="${up%.*}" -v task="$task" "$(container_owner)"
 }
 # The number of names is limited, since each container without a name gets a new one.
 note_history() { # FOUND COMMANDS UPTIME
@@ -190,6 +192,8 @@ adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
     ask_engine 4 stop -t 1 "$1" >/dev/null && echo "#$1 $2 $3" && return
   elif [ "$4" != no ]; then
     take_policy "$1" "$3" "$4" || doubt=' restarts'
+  else
+    confirm_policy "$1" "$3"
   fi
   is_container_process "$2" "$1" || has_just_exited "$1" || doubt=' remote'
   echo "$1 $2 $3$doubt"

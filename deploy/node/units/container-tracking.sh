@@ -6,13 +6,6 @@
 # Sets: $container_lines for the reply to a probe, as "container INDEX DOUBT [NAME]", "gateless-container INDEX" and
 #   "restarted-container INDEX up|down COUNT CODE STARTED FINISHED" (container-restarts.sh).
 
-has_engine() {
-  local folder name
-  for folder in usr/bin usr/local/bin snap/bin; do
-    for name in docker podman nerdctl; do [ ! -x "$root/$folder/$name" ] || return 0; done
-  done
-  return 1
-}
 enter_record() { # UNIT: $real, $record, $policies and $engine_path
   real_name "$1"
   record=$run/containers/$real policies=$lib/restart-policies
@@ -124,7 +117,7 @@ is_policy_check_due() { # UNIT
   [ ! -e "$record/client" ] || seconds=30
   { read -r last <"$run/policies-checked-$real"; } 2>/dev/null
   [ -z "$last" ] || [ "$now" -ge $((last + seconds)) ] || return 1
-  note "policies-checked-$real" "$now"
+  { [ -d "$run" ] || mkdir -p "$run"; } && note "policies-checked-$real" "$now"
 }
 # Prints a line for each container. A timer's job may start containers that are not its own.
 take_stopped_policies() { # UNIT...
@@ -134,8 +127,22 @@ take_stopped_policies() { # UNIT...
   for unit; do
     ! is_timer "$unit" || continue
     enter_record "$unit"
-    each_stopped_container take_stopped_policy note_service "$unit" ||
+    check_policies note_service "$unit" ||
       echo "warning: the container engine of $unit does not answer. When it starts, it may start the unit's containers by their restart policies"
+  done
+}
+
+installed_units() { printf '%s' "$conf" | sed -n '/^unit understudy-address-/d; s/^unit //p'; }
+# Does the probes' check while no controller runs. The unit of install/policies.sh runs this.
+watch_policies() {
+  local unit up real record policies engine_path
+  while sleep 30; do
+    read_conf
+    uptime_now
+    for unit in $(installed_units); do
+      enter_record "$unit"
+      ! is_policy_check_due "$unit" || take_stopped_policies "$unit"
+    done
   done
 }
 

@@ -51,13 +51,13 @@ start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
 }
 
 unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment
-unit_properties=$unit_properties,User,Group,SupplementaryGroups,PermissionsStartOnly
+unit_properties=$unit_properties,Type,User,Group,SupplementaryGroups,PermissionsStartOnly
 
 # Sets $id, the unit's own name; $active; $main_pid; and the arguments of note_declared: $began, $folder, $text,
 # $variables and $ids.
 read_commands() { # UNIT
   local shown line line_end='
-' main='' pre='' post='' user='' primary='' supplementary='' privileged='' is_start_only=no call
+' main='' pre='' post='' user='' primary='' supplementary='' privileged='' is_start_only=no call traits=''
   id=$1 active='' main_pid=0 began=0 folder='' variables='' ids=''
   shown=$(timeout 5 systemctl show \
     "--property=$unit_properties,ExecStartPre,ExecStart,ExecStartPost,ExecStartPreEx,ExecStartEx,ExecStartPostEx" \
@@ -67,6 +67,7 @@ read_commands() { # UNIT
       Id=?*) id=${line#*=} ;;
       ActiveState=*) active=${line#*=} ;;
       MainPID=*) main_pid=${line#*=} ;;
+      Type=oneshot) traits="#oneshot$line_end" ;;
       User=*) user=${line#*=} ;;
       Group=*) primary=${line#*=} ;;
       SupplementaryGroups=*) supplementary=${line#*=} ;;
@@ -82,7 +83,8 @@ read_commands() { # UNIT
   done <<END
 $shown
 END
-  text=$(start_text "$folder" "$main" "$pre" "$post")
+  [ "$active $main_pid" != 'active 0' ] || (run='' && unit_processes "$id") || traits="$traits#no-process$line_end"
+  text=$traits$(start_text "$folder" "$main" "$pre" "$post")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")
   [ -n "$call" ] || return 0
@@ -119,7 +121,7 @@ note_service() { # UNIT
 # Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers. Also prints the
 # lines of tell_stopped_container.
 tell_containers() { # UNIT...
-  local unit fault record engine_path
+  local unit fault record engine_path policies="${lib:+$lib/restart-policies}"
   find_engine_path
   for unit; do
     record=${run-}/containers/$unit

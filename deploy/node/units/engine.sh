@@ -9,6 +9,13 @@
 engine_variables='HOME|XDG_(RUNTIME_DIR|CONFIG_HOME|DATA_HOME)|DOCKER_(HOST|CONTEXT|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION)'
 engine_variables="^($engine_variables|CONTAINER_(HOST|CONNECTION|SSHKEY)|CONTAINERS_(STORAGE_)?CONF(_OVERRIDE)?|CONTAINERD_(ADDRESS|NAMESPACE))="
 
+has_engine() {
+  local folder name
+  for folder in usr/bin usr/local/bin snap/bin; do
+    for name in docker podman nerdctl; do [ ! -x "$root/$folder/$name" ] || return 0; done
+  done
+  return 1
+}
 # On a node. Podman needs the helpers in sbin.
 find_engine_path() {
   engine_path=$root/usr/local/sbin:$root/usr/local/bin:$root/usr/sbin:$root/usr/bin:$root/sbin:$root/bin:$root/snap/bin

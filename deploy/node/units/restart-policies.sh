@@ -3,14 +3,17 @@
 # The installer and the local host use this file too, so it borrows only from engine.sh.
 #
 # Reads: $record (container-record.sh), and $policies, a folder that outlasts a reboot. That has a file "ID POLICY" for
-#   each container, under the container's name.
+#   each container, under the container's name. The word "stopped" follows until the container has run as the unit's.
 
-take_policy() { # ID NAME POLICY
-  mkdir -p "$policies" && echo "$1 $3" >"$policies/$2" && ask_engine 3 update --restart=no "$1" >/dev/null
+take_policy() { # ID NAME POLICY [stopped]
+  mkdir -p "$policies" && echo "$1 $3${4:+ $4}" >"$policies/$2" && ask_engine 3 update --restart=no "$1" >/dev/null
 }
 read_policy() { # ID NAME: $policy
-  local saved_id
-  { read -r saved_id policy <"$policies/$2"; } 2>/dev/null && [ "$saved_id" = "$1" ]
+  local saved_id _
+  { read -r saved_id policy _ <"$policies/$2"; } 2>/dev/null && [ "$saved_id" = "$1" ]
+}
+confirm_policy() { # ID NAME
+  ! grep -qs "^$1 .* stopped$" "$policies/$2" || sed -i 's/ stopped$//' "$policies/$2"
 }
 return_policy() { # ID NAME: $policy
   read_policy "$@" && ask_engine 3 update --restart="$policy" "$1" >/dev/null && rm -f "$policies/$2"
@@ -36,9 +39,9 @@ return_policies() {
 }
 # Prints a line for each container that still exists without its policy, and returns 0.
 tell_taken_policies() { # RECORD...
-  local record name id policy engine
+  local record name id policy engine _
   for name in $([ ! -d "$policies" ] || ls "$policies"); do
-    read -r id policy <"$policies/$name" || continue
+    read -r id policy _ <"$policies/$name" || continue
     for record; do
       { read -r engine <"$record/client"; } 2>/dev/null || continue
       [ "$(ask_engine 3 container inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$id")" = no ] || continue

@@ -1,5 +1,5 @@
-# Takes the restart policy from a unit's stopped containers, which the engine would start at its own next start
-# (docs/design/containers.md#restart-policies).
+# Takes the restart policy from a unit's stopped containers, which the engine would start at its own next start, and
+# gives it back to one that turns out to run without the unit (docs/design/containers.md#restart-policies).
 #
 # `setup` and the local host use this file too, with the parts that container-record.sh names.
 #
@@ -24,26 +24,38 @@ each_stopped_container() { # ACTION COMMAND...
   return $status
 }
 match_stopped_containers() {
-  local stopped running
-  # A machine may have collected thousands.
-  stopped=$(list_containers 10 --all --filter status=created --filter status=exited) || return 1
-  stopped=$(printf '%s\n' "$stopped" | awk -F '@;@' '$3 == "0" && $4 != "" && $4 != "no"')
-  [ -n "$stopped" ] || return 0
-  # One of these may be the group's Redis.
-  running=$(list_containers) || return 1
-  running=$(printf '%s\n' "$running" | awk -F '@;@' '$3 != "0"')
-  # A new container in the place of one whose policy was taken is the unit's too.
-  [ ! -d "${policies-}" ] || find "$policies" -type f | sed 's|.*/|#had |' >"$record/history"
-  match_containers "$running
-$stopped" "$(cat "$record/clients" 2>/dev/null)" stopped
+  local listed
+  listed=$(list_containers 10 --all --filter status=created --filter status=exited --filter status=running) || return 1
+  # A machine may have collected thousands of stopped containers without a policy.
+  listed=$(printf '%s\n' "$listed" | awk -F '@;@' '$3 != "0" || ($4 != "" && $4 != "no")')
+  # A new container in the place of one that has run as the unit's is the unit's too.
+  grep -rLs ' stopped$' "${policies-}" | sed 's|.*/|#had |' >"$record/history"
+  match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" stopped
 }
 
-# An ACTION. Prints what it has done.
-take_stopped_policy() { # ID NAME POLICY VERDICT
-  [ "$4" = own ] || return 0
+# Prints the path of the file with the unit's lines "#independent NAME". It outlasts a reboot.
+independent_file() { echo "${policies:+${policies%/*}}/independent-containers/${record##*/}"; }
+
+# Prints what it has done, and returns 1 if the engine does not answer. COMMAND is as for each_stopped_container.
+check_policies() { # COMMAND...
+  local independent
+  independent=$(independent_file)
+  mkdir -p "${independent%/*}" && each_stopped_container follow_verdict "$@" && true >>"$independent"
+}
+follow_verdict() { # ID NAME POLICY VERDICT
+  case $4 in own) take_stopped_policy "$@" ;; independent) leave_to_engine "$@" ;; esac
+}
+leave_to_engine() { # ID NAME
+  local policy
+  grep -Fqsx "#independent $2" "$independent" || echo "#independent $2" >>"$independent"
+  ! return_policy "$1" "$2" || echo "restored the restart policy $policy of the container $2, which runs without its unit"
+}
+take_stopped_policy() { # ID NAME POLICY
+  local proof=stopped
+  ! grep -Fqx "#had $2" "$record/history" || proof=''
   # An uninstallation needs the client to name the container.
   [ -e "$unit_record/client" ] || { mkdir -p "$unit_record" && cp "$record/client" "$unit_record"; }
-  if take_policy "$1" "$2" "$3"; then
+  if take_policy "$1" "$2" "$3" $proof; then
     echo "took the restart policy $3 from the stopped container $2, so that its engine cannot start it"
   else
     echo "warning: the engine has not dropped the restart policy $3 of the stopped container $2, and may start it beside another copy. Create the container again without a restart policy"
@@ -53,6 +65,7 @@ take_stopped_policy() { # ID NAME POLICY VERDICT
 # An ACTION. Prints "stopped-container UNIT NAME VERDICT ENGINE OPTION...".
 tell_stopped_container() { # ID NAME POLICY VERDICT
   local call
+  [ "$4" != independent ] || return 0
   read -r call <"$record/client"
   echo "stopped-container ${record##*/} $2 $4 $call"
 }

@@ -12,6 +12,8 @@ interface Container {
   readonly name: string;
   /** Seconds after the unit's start. Default: 1. */
   readonly since?: number;
+  /** The same for its creation. Default: `since`. */
+  readonly created?: number;
   readonly command?: readonly string[];
   readonly env?: readonly string[];
   /** The folder of its Compose project. The service has the container's name. */
@@ -27,10 +29,15 @@ interface Container {
 
 const idOf = (name: string): string => Buffer.from(name).toString('hex').padEnd(64, '0');
 
+/** Podman prints local time. */
+const timeOf = (since: number): string =>
+  JSON.stringify(new Date((boot + began + since + 7_200) * 1000).toISOString().replace('Z', '+02:00'));
+
 function listed(container: Container): string {
   const {
     name,
     since = 1,
+    created = since,
     command = ['work'],
     env = [],
     folder = '',
@@ -39,20 +46,18 @@ function listed(container: Container): string {
     published,
     policy = 'no',
   } = container;
-  // Podman prints local time.
-  const time = JSON.stringify(
-    new Date((boot + began + since + 7_200) * 1000).toISOString().replace('Z', '+02:00'),
-  );
   const compose =
-    folder === '' ? ['', '', '', '', ''] : ['bots', folder, `${folder}/compose.yaml`, name, 'False'];
+    folder === ''
+      ? ['', '', '', '', '']
+      : [folder === '/opt/other' ? 'other' : 'bots', folder, `${folder}/compose.yaml`, name, 'False'];
   const lists = [command, env, null, execs ?? null].map((list) => JSON.stringify(list));
   const fields = [
     idOf(name),
     `/${name}`,
     pid,
     policy,
-    time,
-    time,
+    timeOf(created),
+    timeOf(since),
     'localhost/bot:latest',
     ...lists,
     command[0],
@@ -77,6 +82,9 @@ const inProject = [
   { ...b, folder: '/opt/bot' },
   { name: 'c', folder: '/opt/other' },
 ];
+
+const startOrCreate = (name: string): string => `docker start ${name} || docker run -d --name ${name} bot`;
+const withoutProcess = (...lines: string[]): string => `#no-process\n${script(...lines)}`;
 
 /** The unit's commands, the running containers, and those of them that are the unit's. */
 const cases: Readonly<Record<string, readonly [string, readonly Container[], string]>> = {
@@ -126,6 +134,37 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     `${script('docker compose up -d')}\n${client('docker compose logs -f')}`,
     [{ ...late, folder: '/opt/bot' }],
     'a',
+  ],
+  'a late restart of what the unit has created': [script(startOrCreate('a')), [{ ...late, created: 1 }], 'a'],
+  'a late restart, and no process': [withoutProcess(startOrCreate('a')), [late], 'a'],
+  'a project that the engine has started, and no process': [
+    withoutProcess('docker compose up -d'),
+    inProject.map((container) => ({ ...container, since: -500 })),
+    'a b',
+  ],
+  'a late restart beside its sidecar, and no process': [
+    withoutProcess('docker compose up -d', 'docker compose -f /opt/other/compose.yaml up -d'),
+    [
+      { ...late, folder: '/opt/bot' },
+      { ...b, folder: '/opt/bot' },
+      { name: 'c', since: -500, folder: '/opt/other' },
+    ],
+    'a b',
+  ],
+  'a database beside the program, and no process': [
+    withoutProcess(startOrCreate('a'), startOrCreate('b')),
+    [older, b],
+    'b',
+  ],
+  'a database whose program has gone': [
+    `#had b\n${withoutProcess(startOrCreate('a'), startOrCreate('b'))}`,
+    [older],
+    '',
+  ],
+  'an independent database, and no process': [
+    `#independent a\n${withoutProcess(startOrCreate('a'), startOrCreate('b'))}`,
+    [older],
+    '',
   ],
   'a late successor of its own container': [`#had a\n${script('docker start a')}`, [late], 'a'],
   'a long download': [
@@ -226,6 +265,12 @@ const stoppedCases: Readonly<Record<string, readonly [string, readonly Container
   ],
   "the unit's own start": [main('docker start a'), [a, b], 'a'],
   'a script that starts or creates it': [script('docker start a || docker run -d --name a bot'), [a, b], 'a'],
+  'an independent database': [
+    `#independent a\n${script(startOrCreate('a'), startOrCreate('b'))}`,
+    [a, b],
+    'a? b',
+  ],
+  'a program that once ran by hand': [`#independent a\n#had a\n${script(startOrCreate('a'))}`, [a], 'a'],
   'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'a? b'],
   'a script that only starts it': [script('docker start a', 'docker logs a', 'exec bot'), [a, b], 'a?'],
   'a script that follows it': [script('docker start a b', 'docker logs -f b'), [a, b], 'a? b'],
@@ -245,6 +290,36 @@ const stoppedCases: Readonly<Record<string, readonly [string, readonly Container
   "the group's port": [[...native, up].join('\n'), [{ ...worker, published: ['', 6379] }], ''],
 };
 
+const useDatabase = script(startOrCreate('a'), 'exec bot');
+const oneshot = (...lines: string[]): string => `#oneshot\n${script(...lines)}`;
+/** The uptime (s) of the check for independent containers. `recent` began just before it, and outside the unit's run. */
+const checkedAt = began + 90_010;
+const recent = late;
+
+/** The unit's commands, the running containers, and those that are independent of the unit. */
+const independentCases: Readonly<Record<string, readonly [string, readonly Container[], string]>> = {
+  'a database that a script creates': [useDatabase, [older, { ...b, since: -500 }], 'a'],
+  'a database of Compose': [
+    script('docker compose up -d a', 'exec bot'),
+    [{ ...older, folder: '/opt/bot' }],
+    'a',
+  ],
+  'a short trial by hand': [useDatabase, [recent], ''],
+  'a database that runs at the installation': [`#first-check\n${useDatabase}`, [recent], 'a'],
+  'a container that the unit has started': [useDatabase, [a], ''],
+  'a container that the unit has had': [`#had a\n${useDatabase}`, [older], ''],
+  "the unit's own command": [up, [{ ...older, folder: '/opt/bot' }], ''],
+  'a run in the foreground': [script('docker run --name a bot'), [older], ''],
+  'Compose in the foreground': [script('docker compose up'), [{ ...older, folder: '/opt/bot' }], ''],
+  'a script that follows its project': [
+    script('docker compose up -d', 'docker compose logs -f'),
+    [{ ...older, folder: '/opt/bot' }],
+    '',
+  ],
+  'the only container of a oneshot unit': [oneshot(startOrCreate('a')), [older], ''],
+  'one of two containers of a oneshot unit': [oneshot(startOrCreate('a'), startOrCreate('b')), [older], 'a'],
+};
+
 for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
   /** Returns the fields of each line for a container. */
   function owned(commands: string, containers: readonly Container[], state = 'working'): string[][] {
@@ -254,11 +329,11 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const files = ['redis', 'stopped', 'owner'].map((part) =>
+    const files = ['redis', 'named', 'stopped', 'owner'].map((part) =>
       join(repository, `deploy/node/units/container-${part}.awk`),
     );
     const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];
-    const task = state === 'stopped' ? ['-v', 'task=stopped'] : [];
+    const task = state === 'stopped' ? ['-v', 'task=stopped', '-v', `uptime=${checkedAt}`] : [];
     const output = execFileSync(program, [...args, ...task, ...options], { input, encoding: 'utf8' });
     return (output.match(/^[^#\n].*/gm) ?? []).map((line) => line.split(' '));
   }
@@ -285,6 +360,14 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
       assert.equal(
         found.map(([, name, , verdict]) => (verdict === 'own' ? name : `${name}?`)).join(' '),
         expected,
+      );
+    });
+
+  for (const [what, [commands, containers, expected]] of Object.entries(independentCases))
+    test(`with ${what}, ${program} finds ${expected || 'no container'} independent of the unit`, () => {
+      assert.deepEqual(
+        owned(commands, containers, 'stopped').map(([, name, , verdict]) => `${name} ${verdict}`),
+        expected === '' ? [] : [`${expected} independent`],
       );
     });
 

@@ -78,8 +78,44 @@ onShells("a unit's containers", (stage) => {
     }
     assert.equal(
       await stage().get(`root/var/lib/understudy/${group}/restart-policies/bot`),
-      `${id} always\n`,
+      `${id} always stopped\n`,
     );
+  });
+
+  const policy = async () => (await stage().get('root/container'))?.split('@;@')[3];
+  /** Lets the container run or exit, and then checks the policies as at a shutdown. */
+  async function checkWith(pid: number): Promise<string | undefined> {
+    const line = listed.replace('@77@;@always@', `@${pid}@;@${await policy()}@`).replaceAll('2027', '2020');
+    await stage().put('root/container', `${line}\n`);
+    await stage().put(`root/etc/understudy/${group}.conf`, `unit ${bot}\n`);
+    await stage().run(['take-policies', group]);
+    return policy();
+  }
+  const useDatabase = '/bin/sh -c docker start bot || docker run -d --name bot bot; exec trade';
+  const stoppedUnit = { InactiveExitTimestampMonotonic: '0', ActiveState: 'inactive' };
+
+  it('a database that a script creates keeps its restart policy while it is stopped', async () => {
+    await define(useDatabase, stoppedUnit);
+    assert.deepEqual([await checkWith(77), await checkWith(0)], ['always', 'always']);
+  });
+
+  it('a database that was stopped at first gets its restart policy back once it runs, and then keeps it', async () => {
+    await define(useDatabase, stoppedUnit);
+    assert.deepEqual(
+      [await checkWith(0), await checkWith(77), await checkWith(0)],
+      ['no', 'always', 'always'],
+    );
+  });
+
+  it("a container that has run as the unit's gets no restart policy back when it runs by hand", async () => {
+    await define(useDatabase, stoppedUnit);
+    await checkWith(0);
+    await stage().put('root/container', `${listed.replace('@always@', '@no@')}\n`);
+    await stage().unit(bot, 'active', { ExecStart: '{ path=x ; argv[]=/usr/bin/docker start bot ; }' });
+    await untilRecorded('containers');
+    await define(useDatabase, stoppedUnit);
+    await stage().put('root/container', `${listed.replace('@always@', '@no@')}\n`);
+    assert.equal(await checkWith(77), 'no');
   });
 
   it('a probe does not wait for the engine', async () => {

@@ -10,7 +10,7 @@ import { TickLogs } from './tick-logs.ts';
 const lab = temporaryLab('stopped');
 const [primary, standby, controller] = ['ct100', 'ct101', 'ct102'];
 const nodes = [primary, standby];
-const bots = ['composed', 'scripted'];
+const bots = ['composed', 'scripted', 'early'];
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
 const understudy = (args: string): Promise<string> => on(controller, `exec 2>&1; understudy ${args}`);
 const logs = new TickLogs(lab, nodes, bots);
@@ -19,11 +19,17 @@ const slowly = { everyMs: 1_000, timeoutMs: 180_000 };
 const bot = 'while :; do read -r now _ </proc/uptime; echo "$now" >>/log; /bin/sleep 0.3; done';
 const unit = (command: string): string =>
   `[Unit]\nAfter=docker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nWorkingDirectory=/opt\nExecStart=${command}\n`;
+const runService = (name: string): string =>
+  `docker run -d --name ${name} --restart always --network host bot /bin/sleep infinity`;
 const files = {
+  '/opt/early.sh':
+    'docker start early || docker run -d --restart always --name early --network host -v /var/log/early:/log bot',
+  '/etc/systemd/system/early.service': unit('/bin/sh /opt/early.sh'),
   '/opt/compose.yaml': `services:
   bot: {image: bot, network_mode: host, restart: always, volumes: [/var/log/composed:/log]}
   trial: {image: bot, network_mode: host, restart: always, profiles: [trial]}`,
   '/opt/start.sh': `docker start database
+docker start store || ${runService('store')}
 docker start scripted || docker run -d --restart always --name scripted --network host -v /var/log/scripted:/log bot`,
   '/etc/systemd/system/composed.service': unit('/usr/bin/docker compose up -d'),
   '/etc/systemd/system/scripted.service': unit('/bin/sh /opt/start.sh'),
@@ -47,8 +53,8 @@ before(async () => {
     for (const [path, text] of Object.entries(files)) await on(node, `cat >${path}`, text);
     await on(
       node,
-      `touch /var/log/composed /var/log/scripted; systemctl daemon-reload
-      docker run -d --name database --restart always --network host bot /bin/sleep infinity`,
+      `touch /var/log/composed /var/log/scripted /var/log/early; systemctl daemon-reload
+      ${runService('database')}; ${runService('store')}`,
     );
   };
   await Promise.all([...nodes.map(prepare), prepareController(lab, controller)]);
@@ -58,12 +64,12 @@ before(async () => {
     cd /opt; docker compose up -d trial
     docker stop -t 0 opt-bot-1 opt-trial-1 scripted database; : >/var/log/composed; : >/var/log/scripted`,
   );
-  // A container that begins within 2 s of a unit counts as started by it.
-  await on(primary, 'sleep 3; systemctl start composed scripted');
+  // A container that begins within 2 s of a unit counts as started by it. An engine starts `early` at a boot.
+  await on(primary, 'sh /opt/early.sh; sleep 3; systemctl start composed scripted early');
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
   setupOutput = await understudy(
-    `setup ${nodes.join(' ')} --name bots --unit composed.service --unit scripted.service --yes`,
+    `setup ${nodes.join(' ')} --name bots --unit composed.service --unit scripted.service --unit early.service --yes`,
   );
 });
 after(() => lab.clean());
@@ -90,13 +96,35 @@ test('a container that a deployment creates on the standby loses its policy', as
   );
 });
 
-test('a reboot of the standby starts its database, and no program', async () => {
+/** Leaves a new container of the program on the standby, which has run and has its policy. */
+const tryByHand =
+  'cd /opt; docker compose up -d --force-recreate; docker stop -t 0 opt-bot-1; : >/var/log/composed';
+
+test('such a container loses its policy while no controller runs', async () => {
+  await on(controller, 'systemctl stop understudy');
+  await on(standby, tryByHand);
+  await until(
+    'the policy is taken',
+    async () => (await statesOn(standby, 'opt-bot-1'))[0] === 'false no',
+    slowly,
+  );
+});
+
+test('a restart of the engine right after a deployment starts no program', async () => {
+  await on(standby, `${tryByHand}; systemctl restart docker`);
+  assert.deepEqual(await statesOn(standby, 'opt-bot-1'), ['false no']);
+});
+
+test('a reboot right after a deployment starts the stopped databases, and no program', async () => {
+  await on(standby, `docker stop -t 0 store; ${tryByHand}`);
   await lab.shutdown(standby);
   await lab.boot(standby);
   await on(standby, 'systemctl start docker');
-  assert.deepEqual(await statesOn(standby, 'opt-bot-1 scripted database'), [
+  await on(controller, 'systemctl start understudy');
+  assert.deepEqual(await statesOn(standby, 'opt-bot-1 scripted database store'), [
     'false no',
     'false no',
+    'true always',
     'true always',
   ]);
   assert.deepEqual(
@@ -122,9 +150,12 @@ test('a teardown gives those policies back', async () => {
   await untilHealthy();
   await understudy('teardown --yes');
   assert.deepEqual(await statesOn(standby, 'opt-bot-1 scripted'), ['true always', 'true always']);
-  assert.deepEqual(await statesOn(primary, 'opt-bot-1 scripted database'), [
+  assert.deepEqual(await statesOn(primary, 'opt-bot-1 scripted early database store'), [
+    'false no',
     'false no',
     'false no',
     'true always',
+    'true always',
   ]);
+  assert.equal(await on(primary, 'find /etc/systemd/system -name "understudy-policies-*"'), '');
 });

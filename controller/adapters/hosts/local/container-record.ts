@@ -184,11 +184,7 @@ async function track(
 async function takeStoppedPolicies(place: UnitPaths, redis: GroupRedis): Promise<void> {
   const unit = attempt(() => prepareUnit(place));
   if (unit === undefined || !hasEngine(unit)) return;
-  const steps = [
-    expectRedis(redis),
-    await defineNoteUnit(unit),
-    'each_stopped_container take_stopped_policy note_unit',
-  ];
+  const steps = [expectRedis(redis), await defineNoteUnit(unit), 'check_policies note_unit'];
   await runScript(place, steps.join('\n'));
 }
 

@@ -133,10 +133,8 @@ export async function inspectNode(
 /** True if the controller logs in as the restricted user. With an ordinary login, the node script is piped over SSH. */
 const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
-export function installedParts(
-  { metadata: { name }, spec }: FailoverGroup,
-  { name: node, user }: NodeState,
-): string[] {
+export function installedParts(group: FailoverGroup, { name: node, user }: NodeState): string[] {
+  const [{ name }, spec] = [group.metadata, group.spec];
   const helpers = [
     ...(spec.switchover.shutdownHoldSeconds > 0 ? ['handover'] : []),
     ...(spec.units.some(({ standby }) => standby === 'Warm') ? ['keepalive'] : []),
@@ -153,6 +151,9 @@ export function installedParts(
       .filter((unit) => isTimer(unit.name))
       .map((unit) => `the same drop-in for the job of ${unit.name}`),
     ...helpers.map((kind) => `/etc/systemd/system/understudy-${kind}-${name}.service`),
+    ...(programsOf(group).length === 0
+      ? []
+      : [`/etc/systemd/system/understudy-policies-${name}.service, if the node has a container engine`]),
     `/etc/systemd/system/soft-reboot.target.d/understudy-${name}.conf`,
     ...(spec.address === undefined ? [] : [`the unit of the virtual IP ${spec.address.ip}`]),
   ];
@@ -304,7 +305,9 @@ export async function containerAdvice(group: FailoverGroup, nodes: readonly Node
       String(redis.port),
       'network',
     ]);
-    const script = await containerScript(`${expect}\n${call}`);
+    const script = await containerScript(
+      `lib=/var/lib/understudy/${group.metadata.name}\n${expect}\n${call}`,
+    );
     const faults = containerFaultsIn((await asRoot(login, script)).split('\n'));
     // The node takes the restart policy from a program's own container.
     return containerFindingsOn(
