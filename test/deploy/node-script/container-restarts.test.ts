@@ -25,7 +25,7 @@ case $* in
   container*) shift 4; cat "$@" ;;
   start*)
     echo "$last" >>"$root/starts"
-    [ ! -e "$root/lists-started" ] || sed -i 's/@;@0@;@/@;@78@;@/' "$last"
+    [ ! -e "$root/lists-started" ] || sed -i 's/@;@0@;@/@;@5000078@;@/' "$last"
     ;;
 esac
 exit 0`;
@@ -85,7 +85,7 @@ onShells("a unit's exited containers", (stage) => {
   }
   const started = async () => [...new Set((await stage().get('root/starts'))?.match(/^./gm))].join();
 
-  const working = { name: 'b', pid: 77 } as const;
+  const working = { name: 'b', pid: 5000077 } as const;
   const cases: readonly (readonly [string, number, readonly Container[], string, string])[] = [
     ['one that was never seen running is restarted', 1, [{ name: 'a', taken: 'always' }], 'a', 'starting'],
     ['one without a policy may be a job, and is not run again', 1, [{ name: 'a' }], '', 'running'],
@@ -130,7 +130,7 @@ onShells("a unit's exited containers", (stage) => {
     await define(1, [{ name: 'a', taken: 'always' }]);
     const down = await track();
     assert.deepEqual([down?.result, down?.restarts], ['exit-code', 1]);
-    await put({ name: 'a', pid: 77 });
+    await put({ name: 'a', pid: 5000077 });
     const up = await track();
     assert.deepEqual([up?.state, up?.restarts], ['running', 1]);
     assert.deepEqual(up?.lastExit, { result: 'exit-code', isOwn: true, ranSeconds: 0.5 });

@@ -12,7 +12,7 @@ import { onShells } from './on-shells.ts';
 const bot = 'bot.service';
 const id = 'c'.repeat(64);
 const time = '"2027-01-01T00:00:00Z"';
-const listed = `${id}@;@/bot@;@77@;@always@;@${time}@;@${time}@;@bot@;@null@;@null@;@null@;@null@;@work@;@@;@@;@@;@@;@@;@`;
+const listed = `${id}@;@/bot@;@5000077@;@always@;@${time}@;@${time}@;@bot@;@null@;@null@;@null@;@null@;@work@;@@;@@;@@;@@;@@;@`;
 
 /** An engine with one container, which runs while its process does. */
 const engine = `#!/bin/sh
@@ -25,7 +25,7 @@ case $1 in
   ps) [ ! -e "$root/container" ] || { [ "$4" != --all ] && grep -q '@;@0@;@' "$root/container"; } || echo ${id} ;;
   container) cat "$root/container" ;;
   update) sed -i -E "s/@(always|no)@/@\${2#*=}@/" "$root/container" ;;
-  stop) rm -rf "$root/container" "$root/proc/77" ;;
+  stop) rm -rf "$root/container" "$root/proc/5000077" ;;
 esac`;
 
 onShells("a unit's containers", (stage) => {
@@ -34,8 +34,8 @@ onShells("a unit's containers", (stage) => {
     await chmod(join(stage().root, 'usr/bin/docker'), 0o755);
     await stage().put('root/container', `${listed}\n`);
     await stage().put('root/proc/76/comm', 'containerd-shim\n');
-    await stage().put('root/proc/77/stat', '77 (work) S 76\n');
-    await stage().put('root/proc/77/cgroup', `0::/system.slice/docker-${id}.scope\n`);
+    await stage().put('root/proc/5000077/stat', '5000077 (work) S 76\n');
+    await stage().put('root/proc/5000077/cgroup', `0::/system.slice/docker-${id}.scope\n`);
     await stage().unit('redis.service', 'active');
     const ExecStart = `{ path=x ; argv[]=${command} ; ignore_errors=no }`;
     await stage().unit(bot, 'active', {
@@ -71,7 +71,7 @@ onShells("a unit's containers", (stage) => {
     await stage().unit(bot, 'inactive', { ExecStart: '{ path=x ; argv[]=/usr/bin/docker start -a bot ; }' });
     const isTaken = async () => ((await stage().get('root/container')) ?? '').includes('@;@no@;@');
     for (const uptime of [1000, 1031]) {
-      await stage().put('root/container', `${listed.replace('@77@', '@0@')}\n`);
+      await stage().put('root/container', `${listed.replace('@5000077@', '@0@')}\n`);
       await stage().uptime(uptime);
       await probe();
       await until('the policy is taken', isTaken);
@@ -85,7 +85,9 @@ onShells("a unit's containers", (stage) => {
   const policy = async () => (await stage().get('root/container'))?.split('@;@')[3];
   /** Lets the container run or exit, and then checks the policies as at a shutdown. */
   async function checkWith(pid: number): Promise<string | undefined> {
-    const line = listed.replace('@77@;@always@', `@${pid}@;@${await policy()}@`).replaceAll('2027', '2020');
+    const line = listed
+      .replace('@5000077@;@always@', `@${pid}@;@${await policy()}@`)
+      .replaceAll('2027', '2020');
     await stage().put('root/container', `${line}\n`);
     await stage().put(`root/etc/understudy/${group}.conf`, `unit ${bot}\n`);
     await stage().run(['take-policies', group]);
@@ -96,13 +98,13 @@ onShells("a unit's containers", (stage) => {
 
   it('a database that a script creates keeps its restart policy while it is stopped', async () => {
     await define(useDatabase, stoppedUnit);
-    assert.deepEqual([await checkWith(77), await checkWith(0)], ['always', 'always']);
+    assert.deepEqual([await checkWith(5000077), await checkWith(0)], ['always', 'always']);
   });
 
   it('a database that was stopped at first gets its restart policy back once it runs, and then keeps it', async () => {
     await define(useDatabase, stoppedUnit);
     assert.deepEqual(
-      [await checkWith(0), await checkWith(77), await checkWith(0)],
+      [await checkWith(0), await checkWith(5000077), await checkWith(0)],
       ['no', 'always', 'always'],
     );
   });
@@ -115,7 +117,7 @@ onShells("a unit's containers", (stage) => {
     await untilRecorded('containers');
     await define(useDatabase, stoppedUnit);
     await stage().put('root/container', `${listed.replace('@always@', '@no@')}\n`);
-    assert.equal(await checkWith(77), 'no');
+    assert.equal(await checkWith(5000077), 'no');
   });
 
   it('a probe does not wait for the engine', async () => {
@@ -150,14 +152,14 @@ onShells("a unit's containers", (stage) => {
   it("a container that turns out to run the group's Redis gets its restart policy back, and outlasts a stop", async () => {
     await define('/usr/bin/docker start bot');
     await untilRecorded('containers');
-    await listen(77);
+    await listen(5000077);
     assert.equal(await stop(), 'done');
     assert.match((await stage().get('root/container')) ?? '', /@;@always@;@/);
   });
 
   it("a container with a Redis of its own is stopped, also after the group's has crashed", async () => {
     await define('/usr/bin/docker start bot');
-    await stage().put('root/proc/77/comm', 'redis-server\n');
+    await stage().put('root/proc/5000077/comm', 'redis-server\n');
     await listen(30);
     await untilRecorded('containers');
     assert.equal(await faults(), null);
@@ -169,7 +171,7 @@ onShells("a unit's containers", (stage) => {
 
   it("a stop has no proof beside a Redis that may be the group's, and leaves that alone", async () => {
     await define('/usr/bin/docker start bot');
-    await stage().put('root/proc/77/comm', 'redis-server\n');
+    await stage().put('root/proc/5000077/comm', 'redis-server\n');
     await untilRecorded('doubt');
     assert.deepEqual(await faults(), [`container ${bot} redis`]);
     assert.match(await stop(), /^unknown .* container bot runs a Redis that may be the group's/);
@@ -221,7 +223,7 @@ onShells("a unit's containers", (stage) => {
       await stage().run(['warm', group, '1', bot]);
       await define(command, { Environment });
       await stage().put('root/container', `${listed.replace('null@;@null', `null@;@${variables}`)}\n`);
-      await stage().put(`root/run/understudy/${group}/containers/${bot}/containers`, `${id} 77 bot\n`);
+      await stage().put(`root/run/understudy/${group}/containers/${bot}/containers`, `${id} 5000077 bot\n`);
       await untilRecorded('asked');
       await promisify(execFile)('flock', [
         join(stage().root, `run/understudy/${group}/containers/${bot}/lock`),

@@ -34,11 +34,11 @@ onShells('containers in a slice', (stage) => {
     await stage().unit('redis.service', 'active');
     await stage().unit(bot, 'inactive', { Environment });
     await stage().run(['warm', group, '1', bot]);
-    await stage().unit(bot, 'active', { MainPID: '77' });
-    await stage().put('root/proc/77/cgroup', `0::/system.slice/${bot}\n`);
-    await stage().put(`root/sys/fs/cgroup/${bot}.slice/docker-1.scope/cgroup.procs`, '78\n');
+    await stage().unit(bot, 'active', { MainPID: '5000077' });
+    await stage().put('root/proc/5000077/cgroup', `0::/system.slice/${bot}\n`);
+    await stage().put(`root/sys/fs/cgroup/${bot}.slice/docker-1.scope/cgroup.procs`, '5000078\n');
     assert.equal(await gateState(), 'closed');
-    await stage().put('root/proc/78/task/78/wchan', 'wait_for_partner');
+    await stage().put('root/proc/5000078/task/5000078/wchan', 'wait_for_partner');
     assert.equal(await gateState(), 'waiting');
   });
 

@@ -86,8 +86,8 @@ onShells('gates', (stage) => {
     assert.deepEqual(await probe(), ['gate 1 open']);
     await run('warm', '1', equity);
     assert.deepEqual(await probe(), ['gate 1 closed']);
-    await stage().unit(equity, 'active', { MainPID: '77' });
-    await stage().put('root/proc/77/task/78/wchan', 'wait_for_partner');
+    await stage().unit(equity, 'active', { MainPID: '5000077' });
+    await stage().put('root/proc/5000077/task/5000078/wchan', 'wait_for_partner');
     assert.deepEqual(await probe(), ['gate 1 waiting']);
     assert.equal(await run('shut-out', '1', equity), 'done');
     assert.deepEqual(await probe(), ['gate 1 open']);
@@ -140,7 +140,7 @@ onShells('gates', (stage) => {
   it('a gate behind which a program runs stays shut when it is to be watched', async () => {
     await set();
     await run('warm', '1', equity);
-    await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, '77\n');
+    await stage().put(`root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`, '5000077\n');
     assert.equal(await run('watch-gate', '1', equity), 'done');
     assert.ok((await lstat(gate(equity))).isFIFO());
   });
@@ -148,11 +148,11 @@ onShells('gates', (stage) => {
   it('a process that waits is found in whatever slice its unit is', async () => {
     await set();
     await run('warm', '1', equity);
-    await stage().unit(equity, 'active', { MainPID: '77' });
+    await stage().unit(equity, 'active', { MainPID: '5000077' });
     const place = `/system.slice/system-bot.slice/${equity}`;
-    await stage().put('root/proc/77/cgroup', `0::${place}\n`);
-    await stage().put(`root/sys/fs/cgroup${place}/cgroup.procs`, '77\n78\n');
-    await stage().put('root/proc/78/task/78/wchan', 'wait_for_partner');
+    await stage().put('root/proc/5000077/cgroup', `0::${place}\n`);
+    await stage().put(`root/sys/fs/cgroup${place}/cgroup.procs`, '5000077\n5000078\n');
+    await stage().put('root/proc/5000078/task/5000078/wchan', 'wait_for_partner');
     const { stdout } = await stage().run(['observe', group, redis, equity, crypto]);
     assert.match(stdout, /^gate 1 waiting$/m);
   });

@@ -31,7 +31,10 @@ interface RunOptions {
   readonly detached?: boolean;
 }
 
-/** A machine made of files and stub commands, on which deploy/understudy-node is run for real. */
+/**
+ * A machine made of files and stub commands, on which deploy/understudy-node is run for real. So are its signals: a
+ * made-up process that it may kill needs a PID above 4194304, which Linux never assigns.
+ */
 export class NodeStage {
   readonly folder: string;
   readonly root: string;
