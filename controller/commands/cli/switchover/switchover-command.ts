@@ -41,7 +41,9 @@ async function submitByStatus(
 ): Promise<CommandOutcome> {
   const { status } = await access.record();
   const costs = recordedFailoverCosts(access.group.spec, status, to);
-  return (await declinedFailover(terminal, to, costs, options)) ?? submit(status);
+  if (costs === undefined) return submit(status);
+  // The epoch may rise while the question waits, and a request for an earlier one is ignored.
+  return (await declinedFailover(terminal, to, costs, options)) ?? submit((await access.record()).status);
 }
 
 async function submitSwitchover(access: GroupAccess, status: Status, node: string): Promise<CommandOutcome> {
