@@ -211,7 +211,7 @@ reasons:
       ground: choice
       detail: an earlier `maxmemory` or `appendonly` could cost data
   SplitBrain:
-    meaning: A second node is a primary. It is only a warning once that node refuses writes.
+    meaning: A second node is a primary. It is only a warning once that node refuses writes, and is not reported while an old primary that refuses writes rejoins.
     remedy: If it lasts, resume the group or follow the other findings about that node.
     repaired:
       fully: preserves the second primary's data, and demotes it
