@@ -1,32 +1,42 @@
 # Finds the containers that a unit's commands name, whenever those began. It runs together with container-owner.awk.
 #
 # Sets, for each container:
-#   is_tied   a command creates it, or ExecStart= itself starts it
-#   is_named  a command may start it
-#   is_kept   a command stays with it, which a script does not do with a database
-# and `creations`, the number of commands that create containers.
+#   is_tied     a command creates it, or ExecStart= itself starts it
+#   is_named    a command may start it
+#   is_kept     a command stays with it, which a script does not do with a database
+#   is_stopped  ExecStop= or ExecStopPost= stops it
+# The commands that leave a container running are numbered up to `launches`. launched[N, c] exists for each of their
+# containers, and is 1 if that command ties it.
 
 function match_named(is_compose, verb, at,    c) {
-  if (source != "client" && verb ~ /^(run|create|up)$/) creations++
+  is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_detached(verb, at))
+  launches += is_launch
   for (c = 1; c <= count; c++) {
     if (is_compose) match_named_service(verb, at, c)
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
   }
 }
+function is_detached(verb, at) { return verb ~ /^(run|up)$/ && words(at, last) ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait)( |$)/ }
+function may_start(c, is_certain) {
+  if (is_certain) is_tied[c] = 1
+  else is_named[c] = 1
+  if (is_launch) launched[launches, c] = is_certain
+  else if (is_certain) is_kept[c] = 1
+}
 
-function match_named_service(verb, at, c,    is_certain) {
-  if (service[c] == "" || is_one_off[c] || !is_in_project(c, at) || !is_chosen(c, verb, at)) return
-  # Only a script can change its folder.
-  if (is_folder_guessed && source != "script") return
-  is_certain = !is_folder_guessed || is_project_folder(c)
-  if (verb ~ /^(up|start)$/ && is_certain) tie(c, verb, at)
-  else if (verb ~ /^(up|start)$/) is_named[c] = 1
-  else if (is_certain && is_following(verb, at)) is_kept[c] = 1
+function match_named_service(verb, at, c) {
+  if (!is_service_of_call(verb, at, c)) return
+  if (verb ~ /^(up|start)$/) may_start(c, is_project_certain(c))
+  else if (is_project_certain(c) && is_following(verb, at)) is_kept[c] = 1
+}
+# Only a script can change its folder.
+function is_service_of_call(verb, at, c) {
+  return service[c] != "" && !is_one_off[c] && is_in_project(c, at) && is_chosen(c, verb, at) && (!is_folder_guessed || source == "script")
 }
 # Any other path below a project's folder may be that of a log, a backup, or the file of another command.
-function is_project_folder(c) {
-  return has_word(text, folders[c]) || has_word(text, folders[c] "/") || has_word(text, folders[c] "/" script)
+function is_project_certain(c) {
+  return !is_folder_guessed || has_word(text, folders[c]) || has_word(text, folders[c] "/") || has_word(text, folders[c] "/" script)
 }
 
 function match_named_creation(verb, at, c,    wanted) {
@@ -34,26 +44,29 @@ function match_named_creation(verb, at, c,    wanted) {
   if (wanted == "") {
     # Engines make up names of this form.
     if (name[c] ~ /^[a-z]+_[a-z]+[0-9]?$/ && option(at + 1, "--restart", "--restart") != "" && is_made_by(at + 1, c, ""))
-      tie(c, verb, at)
-  } else if (stands_for(wanted, c)) tie(c, verb, at)
-  else if (wanted ~ /[$]/ && is_made_by(at + 1, c, wanted)) is_named[c] = 1
-}
-function tie(c, verb, at) {
-  is_tied[c] = 1
-  if (verb ~ /^(run|up)$/ && words(at, last) !~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait)( |$)/) is_kept[c] = 1
+      may_start(c, 1)
+  } else if (stands_for(wanted, c)) may_start(c, 1)
+  else if (wanted ~ /[$]/ && is_made_by(at + 1, c, wanted)) may_start(c, 0)
 }
 
-function match_name(verb, at, c,    is_staying) {
-  is_staying = is_attaching(verb, at) || is_following(verb, at)
-  if (verb == "start") is_named[c] = 1
-  for (at++; at <= last; at++) {
-    if (!stands_for(word[at], c)) continue
-    if (verb == "start" && source == "main") is_tied[c] = 1
-    if (is_staying) is_kept[c] = 1
-  }
+function match_name(verb, at, c) {
+  if (verb == "start") may_start(c, source == "main" && has_argument(at, c))
+  if ((is_attaching(verb, at) || is_following(verb, at)) && has_argument(at, c)) is_kept[c] = 1
 }
 function is_following(verb, at) { return verb == "wait" || (verb == "logs" && words(at, last) ~ / (-t?ft?|--follow)( |$)/) }
 
+function match_stop(is_compose, verb, at,    c) {
+  if (verb !~ /^(stop|kill|rm|down)$/) return
+  has_stop_command = 1
+  for (c = 1; c <= count; c++)
+    if ((is_tied[c] || is_named[c]) && (is_compose ? is_service_of_call(verb, at, c) && is_project_certain(c) : has_argument(at, c)))
+      is_stopped[c] = 1
+}
+
+function has_argument(at, c) {
+  while (++at <= last) if (stands_for(word[at], c)) return 1
+  return 0
+}
 # True if the argument is the container's name, or a variable that the unit's text sets to that name.
 function stands_for(argument, c,    variable) {
   if (!match(argument, /^[$][{]?[A-Za-z0-9_]+/)) return is_name(argument, c)
@@ -62,14 +75,52 @@ function stands_for(argument, c,    variable) {
   return has_word(text, variable " = " name[c]) || index(text, "{" variable " :- " name[c] "}") > 0
 }
 
-# An active unit without a process has its program in a container, though the engine may have started that by its restart
-# policy. Where the program is known, only the rest of its Compose project joins it: anything else may be a database.
-function own_detached_program(    c, known, is_known, is_own_project) {
-  # The check of the stopped containers has the names of all units.
-  if (task != "stopped") for (known in had) is_known = 1
-  for (c = 1; c <= count; c++) if (is_own(c)) is_known = is_own_project[projects[c]] = 1
+# Finds the unit's among the running containers that it has not started, since the engine did that by a restart policy.
+# Sets is_unclear for those that may be either its program or a database.
+function own_older_containers(    c, n, is_certain) {
+  for (c = 1; c <= count; c++) if (is_stopped[c] && is_candidate_program(c)) owned[id[c]] = 1
+  for (n = 1; has_no_process && n <= launches; n++)
+    if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
+  if (is_program_known()) return
+  # An active unit without a process has its program in a container.
+  is_certain = has_no_process && is_one_program() && !has_other_program()
   for (c = 1; c <= count; c++) {
-    if (pid[c] == 0 || !is_tied[c] || name[c] in independent || id[c] in is_elsewhere || id[c] in taken) continue
-    if (!is_known || (projects[c] != "" && projects[c] in is_own_project)) owned[id[c]] = 1
+    if (!is_candidate_program(c)) continue
+    if (is_certain) owned[id[c]] = 1
+    else is_unclear[c] = !has_stop_command && (has_no_process || id[c] in was_unclear)
   }
+}
+function is_candidate_program(c) {
+  if (pid[c] == 0 || !(is_tied[c] || is_named[c]) || id[c] in is_elsewhere || id[c] in taken) return 0
+  return (is_stopped[c] || !(name[c] in independent)) && foreign_redis(c) != "group-redis"
+}
+function is_program_known(    c, known) {
+  for (c = 1; c <= count; c++) if (is_own(c)) return 1
+  # The check of the stopped containers has the names of all units.
+  if (task != "stopped") for (known in had) return 1
+  return 0
+}
+function is_tied_by(n, c) { return (n, c) in launched && launched[n, c] }
+function launches_own(n,    c) {
+  for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_own(c)) return 1
+  return 0
+}
+# True if there is only one candidate, or one command creates them all.
+function is_one_program(    n, c, candidate_count, tied_count) {
+  for (c = 1; c <= count; c++) candidate_count += is_candidate_program(c)
+  for (n = 1; n <= launches; n++) {
+    tied_count = 0
+    for (c = 1; c <= count; c++) tied_count += is_tied_by(n, c) && is_candidate_program(c)
+    if (tied_count == candidate_count) return 1
+  }
+  return candidate_count == 1
+}
+# True if one of the commands starts none of the containers that run without the unit.
+function has_other_program(    n, c, is_running) {
+  for (n = 1; n <= launches; n++) {
+    is_running = 0
+    for (c = 1; c <= count; c++) if ((n, c) in launched && pid[c] != 0 && !is_own(c)) is_running = 1
+    if (!is_running) return 1
+  }
+  return 0
 }

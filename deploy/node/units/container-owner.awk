@@ -17,7 +17,8 @@
 #
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
-# do so, and "replaced" if a later run has started its successor. "#program ID" marks what the main process itself runs.
+# do so, "unclear" if it may be a database, and "replaced" if a later run has started its successor.
+# "#program ID" marks what the main process itself runs.
 # With task=first_call it prints the first command that runs something in a container instead. For task=stopped, see
 # container-stopped.awk.
 
@@ -32,8 +33,9 @@ BEGIN {
 }
 
 $1 == "#container" { read_container(substr($0, 12)); next }
+$1 == "#own" && $5 == "unclear" { was_unclear[$2] = 1; next }
 $1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else recorded[$2] = 1; next }
-$1 == "#taken" { if (NF < 6) taken[$2] = 1; next }
+$1 == "#taken" { if (NF < 6 && $5 != "unclear") taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
 $1 == "#had" { had[$2] = 1; next }
 $1 == "#independent" { independent[$2] = 1; next }
@@ -49,7 +51,7 @@ $1 == "#client" {
   read_line($0)
   next
 }
-/^#(Pre|Main|Post)$/ { phase = $0; source = phase == "#Main" ? "main" : "script"; next }
+/^#(Pre|Main|Post|Stop)$/ { phase = $0; source = phase == "#Main" ? "main" : "script"; next }
 $1 == "#script" { source = "script"; script = $2; next }
 NF > 0 {
   # systemd shows the program's path before its arguments.
@@ -65,7 +67,7 @@ END {
   for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; script = scripts[l]; read_line(lines[l]) }
   find_candidates()
   for (c = 1; c <= count; c++) if (is_followed[c] && is_started[c]) owned[id[c]] = 1
-  if (has_no_process) own_detached_program()
+  own_older_containers()
   if (task == "stopped") { print_verdicts(); exit }
   for (c = 1; c <= count; c++) {
     if (is_leftover(c)) continue
@@ -74,6 +76,7 @@ END {
       print id[c], pid[c], name[c], (redis != "" ? redis : is_replaced(c) ? "replaced" : policy[c])
       if (is_program[c] && redis == "") print "#program", id[c]
     } else if (foreign_redis(c) == "group-redis") continue
+    else if (is_unclear[c]) print id[c], pid[c], name[c], "unclear"
     else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
   }
 }
@@ -161,6 +164,10 @@ function read_call(program,    at, is_compose, verb, c) {
     else if (word[at] !~ /^(-|container$|[$])/) break
   }
   verb = at <= last ? word[at] : ""
+  if (phase == "#Stop" && source != "client") {
+    match_stop(is_compose, verb, at)
+    return
+  }
   if (task == "first_call") {
     if (verb !~ /^(run|create|up|start|attach|exec)$/ || has_printed++) return
     sub(/-.*/, "", program)
@@ -284,7 +291,7 @@ function match_compose(verb, at,    c, is_attached) {
 # True if the command names the container's service, or none.
 function is_chosen(c, verb, at,    has_services) {
   for (at++; at <= last; at++) {
-    if (word[at] ~ up_values || word[at] ~ /^(--timeout|--wait-timeout|--pull|-n|--tail|--since)$/ || (word[at] == "-t" && verb == "up")) at++
+    if (word[at] ~ up_values || word[at] ~ /^(--timeout|--wait-timeout|--pull|-n|--tail|--since|--rmi)$/ || (word[at] == "-t" && verb ~ /^(up|stop|down)$/)) at++
     else if (word[at] == service[c]) return 1
     else if (word[at] !~ /^[-$]/) has_services = 1
   }

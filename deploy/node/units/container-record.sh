@@ -134,7 +134,7 @@ note_history() { # FOUND COMMANDS UPTIME
     $1 == "#had" { line[$2] = $0; names++ }
     $1 == "#download" { line[$1] = $0 }
     $1 == "#client" && / (pull|build|run|up)( |$)/ { line["#download"] = "#download " $2 " " now }
-    /^[0-9a-f]/ && $4 != "shared" && names < 100 { line[$3] = "#had " $3 }
+    /^[0-9a-f]/ && $4 != "shared" && $4 != "unclear" && names < 100 { line[$3] = "#had " $3 }
     END { for (key in line) print line[key] }' >"$record/history.new" && mv -f "$record/history.new" "$record/history"
 }
 # For a unit behind its shut gate, after track_containers. Only the containers of the main process are evidence: beside
@@ -181,6 +181,9 @@ adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
   if [ $# = 5 ]; then
     echo "$1 0 $3 shared $5"
     return
+  elif [ "$4" = unclear ]; then
+    echo "$1 0 $3 unclear"
+    return
   elif [ "$4" = group-redis ] || [ "$4" = unknown-redis ]; then
     # It may have been recorded while its entry point ran.
     return_policy "$1" "$3"
@@ -224,7 +227,7 @@ end_containers() {
   why=''
   [ -e "$record/open" ] || return 0
   stop_restarted
-  if track_containers down && ids=$(awk '$4 != "shared" && $4 != "redis" { print $1 }' "$record/containers") && [ -n "$ids" ]; then
+  if track_containers down && ids=$(awk '$4 !~ /^(shared|redis|unclear)$/ { print $1 }' "$record/containers") && [ -n "$ids" ]; then
     ask_engine 4 stop -t 1 $ids >/dev/null
     # An engine may refuse this only while the container runs.
     ! grep -q ' restarts$' "$record/containers" || ask_engine 3 update --restart=no $ids >/dev/null
@@ -244,6 +247,7 @@ end_containers() {
     engine:*) why='its container engine does not answer, so its container may still run' ;;
     shared:*) why="its command still runs in the container $name, which is not its own" ;;
     redis:*) why="its container $name runs a Redis that may be the group's, so it was left running" ;;
+    unclear:*) why="the container $name may be its program or a database, so it was left running" ;;
     *) why="its container${name:+ $name} has not stopped" ;;
   esac
   return 1

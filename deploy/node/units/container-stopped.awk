@@ -19,14 +19,11 @@ function stopped_verdict(c,    redis) {
   if (policy[c] == "no" || redis == "group-redis") return ""
   return redis == "" && (must_be_program(c) || (is_tied[c] && !(name[c] in independent))) ? "own" : "doubt"
 }
-# A oneshot unit keeps no process, so a single command that creates containers creates its program.
-function must_be_program(c) {
-  return is_kept[c] || name[c] in had || (is_tied[c] && is_oneshot && creations == 1)
-}
+function must_be_program(c) { return is_kept[c] || is_stopped[c] || name[c] in had }
 # A script names a database as it names a program, but a database runs without the unit. A short run may be a trial of
-# the program, by hand.
+# the program, by hand. A oneshot unit keeps no process, so it needs another container as its program.
 function is_independent(c) {
-  if (is_own(c) || must_be_program(c)) return 0
+  if (is_own(c) || is_unclear[c] || must_be_program(c) || (is_oneshot && !has_other_program())) return 0
   return is_first_check || started[c] + start_window <= boot + uptime
 }
 

@@ -42,7 +42,7 @@ tell_own_containers() { # UNIT
   case $(systemctl show -P TriggeredBy -- "$1") in *.timer*) rm -f "$record/declared" ;; esac
   # A fifth field is an exec session in somebody else's container.
   owned=$(match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" working |
-    awk '!/^#/ && NF == 4 && $4 != "group-redis" { print $1 }')
+    awk '!/^#/ && NF == 4 && $4 != "group-redis" && $4 != "unclear" { print $1 }')
   # The unit may have an engine of its own, as without root.
   describe_containers $owned
   for id in $owned; do printf 'owner %s %s\n' "$id" "$1"; done

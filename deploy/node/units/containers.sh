@@ -45,19 +45,19 @@ $more"
 } 2>/dev/null
 
 # Prints a unit's text for container-owner.awk.
-start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
+start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST EXECSTOP]
   echo '#Pre' && with_scripts "${3-}" "$1" && echo '#Main' && with_scripts "$2" "$1" &&
-    echo '#Post' && with_scripts "${4-}" "$1"
+    echo '#Post' && with_scripts "${4-}" "$1" && echo '#Stop' && with_scripts "${5-}" "$1"
 }
 
 unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment
-unit_properties=$unit_properties,Type,User,Group,SupplementaryGroups,PermissionsStartOnly
+unit_properties=$unit_properties,ExecStop,ExecStopPost,Type,User,Group,SupplementaryGroups,PermissionsStartOnly
 
 # Sets $id, the unit's own name; $active; $main_pid; and the arguments of note_declared: $began, $folder, $text,
 # $variables and $ids.
 read_commands() { # UNIT
   local shown line line_end='
-' main='' pre='' post='' user='' primary='' supplementary='' privileged='' is_start_only=no call traits=''
+' main='' pre='' post='' stop='' user='' primary='' supplementary='' privileged='' is_start_only=no call traits=''
   id=$1 active='' main_pid=0 began=0 folder='' variables='' ids=''
   shown=$(timeout 5 systemctl show \
     "--property=$unit_properties,ExecStartPre,ExecStart,ExecStartPost,ExecStartPreEx,ExecStartEx,ExecStartPostEx" \
@@ -78,13 +78,14 @@ read_commands() { # UNIT
       Environment=?*) variables=$(printf '%s\n' ${line#*=}) ;;
       ExecStartPre=?*) pre="$pre${line#*=}$line_end" ;;
       ExecStart=?*) main="$main${line#*=}$line_end" ;;
+      ExecStop=?* | ExecStopPost=?*) stop="$stop${line#*=}$line_end" ;;
       ExecStartPost=?*) post="$post${line#*=}$line_end" ;;
     esac
   done <<END
 $shown
 END
   [ "$active $main_pid" != 'active 0' ] || (run='' && unit_processes "$id") || traits="$traits#no-process$line_end"
-  text=$traits$(start_text "$folder" "$main" "$pre" "$post")
+  text=$traits$(start_text "$folder" "$main" "$pre" "$post" "$stop")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")
   [ -n "$call" ] || return 0
@@ -107,7 +108,9 @@ container_fault() { # UNIT COMMAND...
   elif ! listed=$(list_containers); then echo engine
   elif is_remote_engine; then echo remote
   elif grep -Eqs '^#client .* (docker|podman|nerdctl)[^ ]* (compose )?exec ' "$record/clients"; then echo shared
-  elif match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" working | grep -q ' unknown-redis$'; then echo redis
+  else
+    match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" working |
+      awk '$4 == "unknown-redis" { print "redis"; exit } $4 == "unclear" { print $4; exit }'
   fi
   rm -rf "$records"
 }

@@ -2,10 +2,10 @@
 
 /**
  * engine: it does not answer. remote: it is on another machine. shared: the unit runs its command in a container that
- * is not its own. redis: it runs a Redis that may be the group's. script: the installed node script cannot ask the
- * engine.
+ * is not its own. redis: it runs a Redis that may be the group's. unclear: it may be the program or a database.
+ * script: the installed node script cannot ask the engine.
  */
-export const containerFaultKinds = ['engine', 'remote', 'shared', 'redis', 'script'] as const;
+export const containerFaultKinds = ['engine', 'remote', 'shared', 'redis', 'unclear', 'script'] as const;
 
 export type ContainerFault = StopFault | StoppedContainer;
 
@@ -37,6 +37,8 @@ export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {
     'The unit uses "exec" in an existing container, so the program would wait instead of moving. Give it a container of its own.',
   redis:
     "It runs a Redis that may be the group's and is never stopped, so the program would wait instead of moving. If it is the group's, start it from another unit. Otherwise put it into the unit's slice.",
+  unclear:
+    "Its script names several containers that it has not started itself, and any of them may be a database, so the program would wait instead of moving. Add an ExecStop= that stops the program's container.",
   script:
     'The installed node script cannot stop it, so the program could run on two nodes. Update that script.',
 };

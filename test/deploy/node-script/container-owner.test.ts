@@ -86,7 +86,12 @@ const inProject = [
 const startOrCreate = (name: string): string => `docker start ${name} || docker run -d --name ${name} bot`;
 const withoutProcess = (...lines: string[]): string => `#no-process\n${script(...lines)}`;
 
-/** The unit's commands, the running containers, and those of them that are the unit's. */
+const onStop = (command: string): string =>
+  `\n#Stop\n{ path=/usr/bin/docker ; argv[]=${command} ; ignore_errors=no }`;
+const bothOlder = [older, { ...b, since: -500 }];
+const olderInProject = { ...older, folder: '/opt/bot' };
+
+/** The unit's commands, the running containers, and those of them that are the unit's. A question mark stands for a doubt. */
 const cases: Readonly<Record<string, readonly [string, readonly Container[], string]>> = {
   'a name': [client('docker run --name=b bot'), [a, b], 'b'],
   'no name': [client('docker -H unix:///s container run --rm bot work'), [a, b], 'a'],
@@ -166,6 +171,47 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older],
     '',
   ],
+  'an older database in the project, and no process': [
+    withoutProcess('docker compose up -d a', 'docker compose up -d b'),
+    [olderInProject, { ...b, folder: '/opt/bot' }],
+    'b',
+  ],
+  'two older containers, and no process': [
+    withoutProcess(startOrCreate('a'), startOrCreate('b')),
+    bothOlder,
+    'a? b?',
+  ],
+  'one created and one started, and no process': [
+    withoutProcess(startOrCreate('a'), 'docker start b'),
+    bothOlder,
+    'a? b?',
+  ],
+  'a database whose program was never seen': [
+    withoutProcess(startOrCreate('a'), startOrCreate('b')),
+    [older],
+    'a?',
+  ],
+  'a doubt from before the stop': [
+    `#own ${idOf('a')} 0 a unclear\n${script(startOrCreate('a'))}`,
+    [older],
+    'a?',
+  ],
+  'two older containers, of which ExecStop= stops one': [
+    `#own ${idOf('a')} 0 a unclear\n${withoutProcess(startOrCreate('a'), startOrCreate('b'))}${onStop('docker stop b')}`,
+    bothOlder,
+    'b',
+  ],
+  'a project that ExecStop= stops': [
+    script('docker compose up -d', 'exec sleep infinity') + onStop('docker compose stop'),
+    [olderInProject],
+    'a',
+  ],
+  'a signal to another service at the stop': [
+    script('docker start a') + onStop('docker kill -s HUP b'),
+    bothOlder,
+    '',
+  ],
+  'a container that only the stop runs': [script('exec bot') + onStop('docker run --name a bot'), [a], ''],
   'a late successor of its own container': [`#had a\n${script('docker start a')}`, [late], 'a'],
   'a long download': [
     `#download ${began * 100} ${began + 880}\n${script('docker run -d --name a bot')}`,
@@ -270,6 +316,7 @@ const stoppedCases: Readonly<Record<string, readonly [string, readonly Container
     [a, b],
     'a? b',
   ],
+  'a container that ExecStop= stops': [script('docker start a b') + onStop('docker stop b'), [a, b], 'a? b'],
   'a program that once ran by hand': [`#independent a\n#had a\n${script(startOrCreate('a'))}`, [a], 'a'],
   'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'a? b'],
   'a script that only starts it': [script('docker start a', 'docker logs a', 'exec bot'), [a, b], 'a?'],
@@ -317,6 +364,13 @@ const independentCases: Readonly<Record<string, readonly [string, readonly Conta
     '',
   ],
   'the only container of a oneshot unit': [oneshot(startOrCreate('a')), [older], ''],
+  'a oneshot unit that migrates first': [
+    oneshot('docker compose run --rm a migrate', 'docker run --rm bot', 'docker compose up -d'),
+    [olderInProject],
+    '',
+  ],
+  'all containers of a oneshot unit': [oneshot(startOrCreate('a'), 'docker start b'), bothOlder, ''],
+  'a container that ExecStop= stops': [useDatabase + onStop('docker rm -f a'), [older], ''],
   'one of two containers of a oneshot unit': [oneshot(startOrCreate('a'), startOrCreate('b')), [older], 'a'],
 };
 
@@ -342,7 +396,7 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     test(`with ${what}, ${program} takes ${expected || 'no container'} for the unit's`, () => {
       assert.equal(
         owned(commands, containers)
-          .map(([, , name]) => name)
+          .map(([, , name, policy]) => (policy === 'unclear' ? `${name}?` : name))
           .join(' '),
         expected,
       );
