@@ -179,6 +179,23 @@ onShells("a unit's containers", (stage) => {
     assert.equal((await probe())?.isUncontained, true);
   });
 
+  const startsTwo = '/bin/sh -c docker start bot; docker start database';
+
+  it('a stop has no proof beside a container that may be the program or a database, and leaves that alone', async () => {
+    await define(startsTwo, { MainPID: '0' });
+    await untilRecorded('doubt');
+    assert.deepEqual(await faults(), [`container ${bot} unclear`]);
+    assert.match(await stop(), /^unknown .* container bot may be its program or a database/);
+    assert.equal(await policy(), 'always');
+  });
+
+  it('an older container that ExecStop= names is stopped with the unit', async () => {
+    await define(startsTwo, { MainPID: '0', ExecStop: '{ path=x ; argv[]=/usr/bin/docker stop bot ; }' });
+    await untilRecorded('containers');
+    assert.deepEqual([await faults(), await policy()], [null, 'no']);
+    assert.equal(await stop(), 'done');
+  });
+
   it("the engine's client gets only the variables that select an engine, and none as an argument", async () => {
     await define('/usr/bin/docker start -a bot', {
       Environment: 'DOCKER_CONFIG=/chosen DOCKER_PASSWORD=secret',

@@ -10,7 +10,7 @@ import { TickLogs } from './tick-logs.ts';
 const lab = temporaryLab('stopped');
 const [primary, standby, controller] = ['ct100', 'ct101', 'ct102'];
 const nodes = [primary, standby];
-const bots = ['composed', 'scripted', 'early'];
+const bots = ['composed', 'scripted', 'early', 'sleeping'];
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
 const understudy = (args: string): Promise<string> => on(controller, `exec 2>&1; understudy ${args}`);
 const logs = new TickLogs(lab, nodes, bots);
@@ -21,16 +21,20 @@ const unit = (command: string): string =>
   `[Unit]\nAfter=docker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nWorkingDirectory=/opt\nExecStart=${command}\n`;
 const runService = (name: string): string =>
   `docker run -d --name ${name} --restart always --network host bot /bin/sleep infinity`;
+const startBot = (name: string): string =>
+  `docker start ${name} || docker run -d --restart always --name ${name} --network host -v /var/log/${name}:/log bot`;
 const files = {
-  '/opt/early.sh':
-    'docker start early || docker run -d --restart always --name early --network host -v /var/log/early:/log bot',
+  '/opt/early.sh': startBot('early'),
+  '/opt/sleeping.sh': `docker start store; ${startBot('sleeping')}; exec sleep "\${1-infinity}"`,
+  '/etc/systemd/system/sleeping.service':
+    '[Unit]\nAfter=docker.service\n[Service]\nExecStart=/bin/sh /opt/sleeping.sh\nExecStop=/usr/bin/docker stop -t 0 sleeping\n',
   '/etc/systemd/system/early.service': unit('/bin/sh /opt/early.sh'),
   '/opt/compose.yaml': `services:
   bot: {image: bot, network_mode: host, restart: always, volumes: [/var/log/composed:/log]}
   trial: {image: bot, network_mode: host, restart: always, profiles: [trial]}`,
   '/opt/start.sh': `docker start database
 docker start store || ${runService('store')}
-docker start scripted || docker run -d --restart always --name scripted --network host -v /var/log/scripted:/log bot`,
+${startBot('scripted')}`,
   '/etc/systemd/system/composed.service': unit('/usr/bin/docker compose up -d'),
   '/etc/systemd/system/scripted.service': unit('/bin/sh /opt/start.sh'),
 };
@@ -53,7 +57,7 @@ before(async () => {
     for (const [path, text] of Object.entries(files)) await on(node, `cat >${path}`, text);
     await on(
       node,
-      `touch /var/log/composed /var/log/scripted /var/log/early; systemctl daemon-reload
+      `cd /var/log; touch ${bots.join(' ')}; systemctl daemon-reload
       ${runService('database')}; ${runService('store')}`,
     );
   };
@@ -64,12 +68,12 @@ before(async () => {
     cd /opt; docker compose up -d trial
     docker stop -t 0 opt-bot-1 opt-trial-1 scripted database; : >/var/log/composed; : >/var/log/scripted`,
   );
-  // A container that begins within 2 s of a unit counts as started by it. An engine starts `early` at a boot.
-  await on(primary, 'sh /opt/early.sh; sleep 3; systemctl start composed scripted early');
+  // A container that begins within 2 s of a unit counts as started by it. An engine starts such containers at a boot.
+  await on(primary, `sh /opt/early.sh; sh /opt/sleeping.sh 3; systemctl start ${bots.join(' ')}`);
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
   setupOutput = await understudy(
-    `setup ${nodes.join(' ')} --name bots --unit composed.service --unit scripted.service --unit early.service --yes`,
+    `setup ${nodes.join(' ')} --name bots ${bots.map((name) => `--unit ${name}.service`).join(' ')} --yes`,
   );
 });
 after(() => lab.clean());
@@ -150,7 +154,8 @@ test('a teardown gives those policies back', async () => {
   await untilHealthy();
   await understudy('teardown --yes');
   assert.deepEqual(await statesOn(standby, 'opt-bot-1 scripted'), ['true always', 'true always']);
-  assert.deepEqual(await statesOn(primary, 'opt-bot-1 scripted early database store'), [
+  assert.deepEqual(await statesOn(primary, 'opt-bot-1 scripted early sleeping database store'), [
+    'false no',
     'false no',
     'false no',
     'false no',
