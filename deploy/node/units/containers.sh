@@ -84,7 +84,7 @@ read_commands() { # UNIT
   done <<END
 $shown
 END
-  [ "$active $main_pid" != 'active 0' ] || (run='' && unit_processes "$id") || traits="$traits#no-process$line_end"
+  [ "$active $main_pid" != 'active 0' ] || has_own_process "$id" || traits="$traits#no-process$line_end"
   text=$traits$(start_text "$folder" "$main" "$pre" "$post" "$stop")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")
@@ -94,6 +94,11 @@ END
   [ "$call" != "$(first_call "$(start_text "$folder" "$privileged")")" ] || return 0
   ids=$(ids_named "$user" "$primary" $supplementary)
   variables=HOME=$(getent passwd "$user" | cut -d: -f6)$line_end$variables
+}
+# Without $run, the unit's recorded containers do not count.
+has_own_process() { # UNIT
+  local run='' pids
+  unit_processes "$1"
 }
 
 # Prints why a stop might not end the unit's containers, if there is a reason. The command notes the unit in a record
