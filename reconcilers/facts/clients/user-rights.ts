@@ -55,12 +55,14 @@ const shortest = (lists: readonly string[][]): string[] =>
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
 
 /** Finds the missing keys, channels and databases one by one, since the first is enough for a verdict. */
-function* missingTargets(wanted: Rights, offered: Rights): Generator<string> {
-  yield* missingPatterns(wanted.keys, offered.keys, 'key');
+function missingTargets(wanted: Rights, offered: Rights): Iterable<string> {
   // Ignore the channels of a user without Pub/Sub commands, because Redis 6.2 gives every user all channels.
-  if (wanted.commands.some((rule) => usesChannels.test(rule)))
-    yield* missingPatterns(wanted.channels, offered.channels, 'channel');
-  if (offered.databases !== undefined) yield* missingDatabases(wanted.databases, offered.databases);
+  const channels = wanted.commands.some((rule) => usesChannels.test(rule)) ? wanted.channels : [];
+  return Iterator.concat(
+    missingPatterns(wanted.keys, offered.keys, 'key'),
+    missingPatterns(channels, offered.channels, 'channel'),
+    offered.databases === undefined ? [] : missingDatabases(wanted.databases, offered.databases),
+  );
 }
 
 const missingDatabases = (wanted: Rights['databases'], allowed: readonly string[]): string[] =>
@@ -74,22 +76,22 @@ const patternOf = (rule: string): string => (rule.startsWith('%') ? rule.slice(r
 
 const prefixOf = (glob: string): string => (glob.includes('*') ? glob.slice(0, glob.indexOf('*')) : glob);
 
-function* missingPatterns(
+function missingPatterns(
   wanted: readonly string[],
   offered: readonly string[],
   kind: Kind,
-): Generator<string> {
+): Iterable<string> {
   const exact = offered.length > maxUnindexed ? new Set(offered) : undefined;
   let candidatesFor: ReturnType<typeof byPrefix> | undefined;
-  for (const rule of wanted) {
-    if (exact?.has(rule) ?? offered.includes(rule)) continue;
+  return wanted.values().filter((rule) => {
+    if (exact?.has(rule) ?? offered.includes(rule)) return false;
     if (exact !== undefined) candidatesFor ??= byPrefix(offered);
     const narrow = patternOf(rule);
     const candidates = candidatesFor?.(narrow) ?? offered;
     const covering = candidates.filter((other) => covers(patternOf(other), narrow, kind));
     const modes = covering.map(modesOf).join('');
-    if (![...modesOf(rule)].every((mode) => modes.includes(mode))) yield rule;
-  }
+    return ![...modesOf(rule)].every((mode) => modes.includes(mode));
+  });
 }
 
 /** Returns a function that finds the rules whose glob begins like a pattern. There may be thousands of rules. */
