@@ -3,6 +3,7 @@
 # Sets, for each container:
 #   is_tied     a command creates it, or ExecStart= itself starts it
 #   is_named    a command may start it
+#   is_direct   that command is ExecStart= itself
 #   is_kept     a command stays with it, which a script does not do with a database
 #   is_stopped  ExecStop= or ExecStopPost= stops it
 # The commands that leave a container running are numbered up to `launches`. launched[N, c] exists for each of their
@@ -21,6 +22,7 @@ function is_detached(verb, at) { return verb ~ /^(run|up)$/ && words(at, last) ~
 function may_start(c, is_certain) {
   if (is_certain) is_tied[c] = 1
   else is_named[c] = 1
+  if (source == "main") is_direct[c] = 1
   if (is_launch) launched[launches, c] = is_certain
   else if (is_certain) is_kept[c] = 1
 }
@@ -82,8 +84,8 @@ function own_older_containers(    c, n, is_certain) {
   for (n = 1; has_no_process && n <= launches; n++)
     if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
   if (is_program_known()) return
-  # An active unit without a process has its program in a container.
-  is_certain = has_no_process && is_one_program() && !has_other_program()
+  # An active unit without a process has its program in a container, and so would a oneshot unit that is down.
+  is_certain = (has_no_process || (is_oneshot && state == "down")) && is_one_program() && !has_other_program()
   for (c = 1; c <= count; c++) {
     if (!is_candidate_program(c)) continue
     if (is_certain) owned[id[c]] = 1

@@ -7,6 +7,7 @@
 #   ...                                 the lines of container-redis.awk
 #   #had NAME                           a container that the unit has had since it was last down
 #   #independent NAME                   one that has run without the unit (container-stopped.awk)
+#   #found ID BEGAN                     one that ran already when the unit began at BEGAN
 #   #first-check                        nothing is known yet of which those are
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
@@ -18,7 +19,7 @@
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
 # do so, "unclear" if it may be a database, and "replaced" if a later run has started its successor.
-# "#program ID" marks what the main process itself runs.
+# "#program ID" marks what the main process itself runs, and the "#found" lines are the next call's input.
 # With task=first_call it prints the first command that runs something in a container instead. For task=stopped, see
 # container-stopped.awk.
 
@@ -39,11 +40,12 @@ $1 == "#taken" { if (NF < 6 && $5 != "unclear") taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
 $1 == "#had" { had[$2] = 1; next }
 $1 == "#independent" { independent[$2] = 1; next }
+$1 == "#found" { found_at[$2] = $3; next }
 $1 == "#first-check" { is_first_check = 1; next }
 $0 == "#oneshot" { is_oneshot = 1; next }
 $0 == "#no-process" { has_no_process = 1; next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
-$1 == "#unit" { unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
+$1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
   source = "client"; began = boot + $2 / 100; project = $3 == "-" ? "" : $3; folder = $4
   client_began = $2
@@ -78,7 +80,9 @@ END {
     } else if (foreign_redis(c) == "group-redis") continue
     else if (is_unclear[c]) print id[c], pid[c], name[c], "unclear"
     else if ((sessions = own_sessions(c)) != "") print id[c], pid[c], name[c], policy[c], sessions
+    else if (pid[c] != 0 && (is_tied[c] || is_named[c]) && unit_began && !is_since(started[c], unit_began)) found_at[id[c]] = run_id
   }
+  for (c in found_at) if (found_at[c] == run_id) print "#found", c, run_id
 }
 
 function is_own(c) { return id[c] in owned || id[c] in recorded }
@@ -205,12 +209,14 @@ function names(at, c, only_first,    other) {
 function is_name(argument, c) { return argument == name[c] || (length(argument) >= 12 && index(id[c], argument) == 1) }
 function is_since(time, since) { return since > 0 && time >= since - slack }
 # True if a command of the unit that was not seen to run can have started the container. Anybody may restart a database
-# that a script names, so a late start counts only for a container that the unit has created, follows or has had. On a
-# shared engine, the same command also names another node's container.
+# that a script names, so a late start, or that of a container which the unit has found running, counts only if the
+# unit has created it, follows it or has had it. On a shared engine, the same command also names another node's container.
 function is_of_this_run(c) {
   if (id[c] in is_elsewhere && (state == "down" || !is_since(started[c], began))) return 0
   if (source == "main") return 1
-  return is_since(started[c], began) && (is_early(started[c]) || is_early(created[c]) || is_followed[c] || name[c] in had)
+  if (!is_since(started[c], began)) return 0
+  if (is_followed[c] || name[c] in had || is_early(created[c])) return 1
+  return is_early(started[c]) && !(id[c] in found_at && found_at[id[c]] == run_id)
 }
 function is_early(time) { return is_since(time, began) && time < window_end }
 function is_new(c) { return is_since(created[c], began) && !(id[c] in taken) && (source == "client" || (created[c] < window_end && is_of_this_run(c))) }

@@ -11,6 +11,7 @@
 #   containers  a line "ID PID NAME [DOUBT [EXEC_IDS]]" for each of its running containers
 #   history     the lines "#had" and "#download" for container-owner.awk
 #   redis       the lines "#group-redis" for container-redis.awk
+#   found       the lines "#found" for container-owner.awk
 #   programs    the IDs of the containers that its main process runs
 #   gateless    exists if those cannot find the unit's gate
 #   restarts    the restarts of its program (container-restarts.sh)
@@ -95,6 +96,7 @@ track_containers() { # STATE [MAINPID]
   fi
   found=$(match_containers "$listed" "$commands" "$@") || return 1
   printf '%s\n' "$found" | grep '^#group-redis ' >"$record/redis"
+  printf '%s\n' "$found" | grep '^#found ' >"$record/found"
   printf '%s\n' "$found" | sed -n 's/^#program //p' >"$record/programs"
   found=$(printf '%s\n' "$found" | grep '^[^#]' | while read -r line; do adopt_container $line; done)
   found=$(keep_containers "$found" "$restarted" | sed '/^#/d')
@@ -123,7 +125,7 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
     describe_redis
     list_recorded
     cat "$(independent_file)" || echo '#first-check'
-    cat "$record/redis" "$record/history" "$record/declared"
+    cat "$record/redis" "$record/found" "$record/history" "$record/declared"
     printf '%s\n' "$2"
   } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" \
     -v uptime="${up%.*}" -v task="$task" "$(container_owner)"

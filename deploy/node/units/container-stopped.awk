@@ -5,11 +5,12 @@
 #   own          a stopped container of the unit that has a policy
 #   doubt        one that may also be a service that the unit only uses, or the group's Redis
 #   independent  a running container that is such a service
+#   started      one that counts as the unit's only because a script has started it, and still has its policy
 
 function print_verdicts(    c, verdict) {
   for (c = 1; c <= count; c++) {
     if (!is_tied[c] && !is_named[c]) continue
-    verdict = pid[c] == 0 ? stopped_verdict(c) : is_independent(c) ? "independent" : ""
+    verdict = pid[c] == 0 ? stopped_verdict(c) : is_independent(c) ? "independent" : is_only_started(c) ? "started" : ""
     if (verdict != "") print id[c], name[c], policy[c], verdict
   }
 }
@@ -25,6 +26,10 @@ function must_be_program(c) { return is_kept[c] || is_stopped[c] || name[c] in h
 function is_independent(c) {
   if (is_own(c) || is_unclear[c] || must_be_program(c) || (is_oneshot && !has_other_program())) return 0
   return is_first_check || started[c] + start_window <= boot + uptime
+}
+function is_only_started(c,    other, own_count) {
+  for (other = 1; other <= count; other++) own_count += pid[other] != 0 && is_own(other)
+  return is_own(c) && policy[c] != "no" && !is_direct[c] && !must_be_program(c) && foreign_redis(c) == "" && (!is_oneshot || own_count > 1)
 }
 
 # Returns the same as foreign_redis. A stopped server has no socket, so only a known Redis elsewhere rules it out. That

@@ -129,7 +129,7 @@ note_service() { # UNIT
 # Prints "container UNIT FAULT" for each unit with a fault, or for the service that a timer triggers. Also prints the
 # lines of tell_stopped_container.
 tell_containers() { # UNIT...
-  local unit fault record engine_path policies="${lib:+$lib/restart-policies}"
+  local unit fault record engine_path
   find_engine_path
   for unit; do
     record=${run-}/containers/$unit

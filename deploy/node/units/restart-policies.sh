@@ -45,7 +45,7 @@ tell_taken_policies() { # RECORD...
     for record; do
       { read -r engine <"$record/client"; } 2>/dev/null || continue
       [ "$(ask_engine 3 container inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$id")" = no ] || continue
-      echo "the container $name stays without its restart policy, so that the engine does not start it at a boot. Once its program should run on this node and on no other, run: $engine update --restart=$policy $name"
+      echo "the container $name stays without its restart policy, so that the engine does not start it at a boot. If it is a database, or once its program should run on this node and on no other, run: $engine update --restart=$policy $name"
       break
     done
   done

@@ -62,10 +62,11 @@ take_stopped_policy() { # ID NAME POLICY
   fi
 }
 
-# An ACTION. Prints "stopped-container UNIT NAME VERDICT ENGINE OPTION...".
+# An ACTION. Prints "stopped-container UNIT NAME VERDICT ENGINE OPTION...", or "started-container UNIT NAME".
 tell_stopped_container() { # ID NAME POLICY VERDICT
   local call
-  [ "$4" != independent ] || return 0
-  read -r call <"$record/client"
-  echo "stopped-container ${record##*/} $2 $4 $call"
+  case $4 in
+    own | doubt) read -r call <"$record/client" && echo "stopped-container ${record##*/} $2 $4 $call" ;;
+    started) echo "started-container ${record##*/} $2" ;;
+  esac
 }

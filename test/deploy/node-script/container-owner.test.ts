@@ -212,6 +212,16 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     '',
   ],
   'a container that only the stop runs': [script('exec bot') + onStop('docker run --name a bot'), [a], ''],
+  'an early restart of what the script has found running': [
+    `#found ${idOf('a')} ${began * 100}\n${script('docker start a', 'exec bot')}`,
+    [{ ...a, since: 100, created: -500 }],
+    '',
+  ],
+  'a start of what an earlier run has found running': [
+    `#found ${idOf('a')} 500\n${script('docker start a', 'exec bot')}`,
+    [{ ...a, created: -500 }],
+    'a',
+  ],
   'a late successor of its own container': [`#had a\n${script('docker start a')}`, [late], 'a'],
   'a long download': [
     `#download ${began * 100} ${began + 880}\n${script('docker run -d --name a bot')}`,
@@ -353,7 +363,6 @@ const independentCases: Readonly<Record<string, readonly [string, readonly Conta
   ],
   'a short trial by hand': [useDatabase, [recent], ''],
   'a database that runs at the installation': [`#first-check\n${useDatabase}`, [recent], 'a'],
-  'a container that the unit has started': [useDatabase, [a], ''],
   'a container that the unit has had': [`#had a\n${useDatabase}`, [older], ''],
   "the unit's own command": [up, [{ ...older, folder: '/opt/bot' }], ''],
   'a run in the foreground': [script('docker run --name a bot'), [older], ''],
@@ -425,6 +434,16 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
       );
     });
 
+  test(`${program} points out a container that a script has started beside its program`, () => {
+    const verdicts = (commands: string) =>
+      owned(commands, [{ ...a, policy: 'always' }], 'stopped').map(
+        ([, name, , verdict]) => `${name} ${verdict}`,
+      );
+    assert.deepEqual(verdicts(useDatabase), ['a started']);
+    assert.deepEqual(verdicts(useDatabase + onStop('docker stop a')), []);
+    assert.deepEqual(verdicts(oneshot(startOrCreate('a'))), []);
+  });
+
   for (const [what, [[expectation = '', ...facts], containers, expected]] of Object.entries(redisCases))
     test(`with ${what}, ${program} tells whose Redis a container runs: ${expected}`, () => {
       const input = [expectation, ...servers, ...facts, client('docker compose up')].join('\n');
@@ -436,6 +455,12 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
 
   test(`${program} gives a stopped unit no container that has since begun on another machine`, () => {
     assert.deepEqual(owned(`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'down'), []);
+  });
+
+  test(`${program} gives a stopped oneshot unit its only container, which somebody has started by hand`, () => {
+    const names = (...lines: string[]) => owned(oneshot(...lines), [older], 'down').map(([, , name]) => name);
+    assert.deepEqual(names(startOrCreate('a')), ['a']);
+    assert.deepEqual(names(startOrCreate('a'), startOrCreate('b')), []);
   });
 
   test(`${program} finds the container that a restart of the unit has replaced`, () => {

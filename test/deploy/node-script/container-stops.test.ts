@@ -179,6 +179,15 @@ onShells("a unit's containers", (stage) => {
     assert.equal((await probe())?.isUncontained, true);
   });
 
+  it("a database that the unit has found running does not become the unit's by a restart", async () => {
+    await define(useDatabase);
+    await untilRecorded('found');
+    const restarted = listed.replace(`${time}@;@bot`, `${JSON.stringify(new Date())}@;@bot`);
+    await stage().put('root/container', `${restarted}\n`);
+    assert.equal(await stop(), 'done');
+    assert.equal(await policy(), 'always');
+  });
+
   const startsTwo = '/bin/sh -c docker start bot; docker start database';
 
   it('a stop has no proof beside a container that may be the program or a database, and leaves that alone', async () => {

@@ -34,6 +34,7 @@ const files = {
   trial: {image: bot, network_mode: host, restart: always, profiles: [trial]}`,
   '/opt/start.sh': `docker start database
 docker start store || ${runService('store')}
+docker start cache || ${runService('cache')}
 ${startBot('scripted')}`,
   '/etc/systemd/system/composed.service': unit('/usr/bin/docker compose up -d'),
   '/etc/systemd/system/scripted.service': unit('/bin/sh /opt/start.sh'),
@@ -66,7 +67,7 @@ before(async () => {
     standby,
     `systemctl start composed scripted; systemctl stop composed scripted
     cd /opt; docker compose up -d trial
-    docker stop -t 0 opt-bot-1 opt-trial-1 scripted database; : >/var/log/composed; : >/var/log/scripted`,
+    docker stop -t 0 opt-bot-1 opt-trial-1 scripted cache database; : >/var/log/composed; : >/var/log/scripted`,
   );
   // A container that begins within 2 s of a unit counts as started by it. An engine starts such containers at a boot.
   await on(primary, `sh /opt/early.sh; sh /opt/sleeping.sh 3; systemctl start ${bots.join(' ')}`);
@@ -85,6 +86,7 @@ test("setup takes the policies of the programs' stopped containers, and only rep
     'false always',
   ]);
   assert.match(setupOutput, /took the restart policy always from the stopped container scripted/);
+  assert.match(setupOutput.replace(/\s+/g, ' '), /Count the container cache as part of scripted\.service/);
   for (const text of [setupOutput, await understudy('doctor || :')]) {
     const commands = new Set(text.replace(/\s+/g, ' ').match(/docker update \S+ \S+/g));
     assert.deepEqual([...commands], ['docker update --restart=no database']);

@@ -1,11 +1,9 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { redisUnitOf } from '../../../../crd/spec/node-spec.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
-import { containerFindingsOn } from '../../../../reconcilers/doctor/container-checks.ts';
 import { fenceOff } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { shellCommand, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { containerFaultsIn, containerScript } from '../../../adapters/hosts/ssh/container-report.ts';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import {
   type Installation,
   type Installed,
@@ -292,28 +290,4 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
       apply: () => asRoot(login, `systemctl disable -- ${enabledUnits.map(shellWord).join(' ')}`),
     });
   return changes;
-}
-
-/** Warns of each program whose container a stop may not end, or an engine may start. */
-export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
-  if (programsOf(group).length === 0) return [];
-  const call = shellCommand(['tell_containers', ...programsOf(group)]);
-  const byNode = nodes.map(async ({ name, login, redis }) => {
-    const expect = shellCommand([
-      'expect_redis',
-      redisUnitOf(group.spec, name),
-      String(redis.port),
-      'network',
-    ]);
-    const script = await containerScript(
-      `lib=/var/lib/understudy/${group.metadata.name}\n${expect}\n${call}`,
-    );
-    const faults = containerFaultsIn((await asRoot(login, script)).split('\n'));
-    // The node takes the restart policy from a program's own container.
-    return containerFindingsOn(
-      name,
-      faults.filter((fault) => fault.kind !== 'stopped' || !fault.isOwn),
-    );
-  });
-  return (await Promise.all(byNode)).flat().map(({ message }) => message);
 }

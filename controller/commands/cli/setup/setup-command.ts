@@ -19,13 +19,14 @@ import {
   thisMachine,
   withAdvice,
 } from './changes.ts';
+import { containerAdvice } from './container-advice.ts';
 import { storePlan } from './database/store-plan.ts';
 import { droppedProgramChanges } from './dropped-programs.ts';
 import { type GitPlan, gitPlan } from './git/git-plan.ts';
 import { withoutGitFlags } from './git/requested-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { type DraftedGroup, newGroup, surveyOptions } from './new-group.ts';
-import { containerAdvice, inspectNodes, type NodeState, nodeChanges, programsOf } from './node-changes.ts';
+import { inspectNodes, type NodeState, nodeChanges, programsOf } from './node-changes.ts';
 import { type NodeRemovals, nodeRemovals } from './removed-nodes.ts';
 import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
 import { checkRootAndSystemd } from './service.ts';
@@ -98,7 +99,8 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   };
   const previous = await readRecord(metadata.name, fetchedText(recordFile(metadata.name)));
   const nodes = await inspectNodes(found.group, logins, previous);
-  const programAdvice = [...leftOut, ...additions.advice, ...(await containerAdvice(found.group, nodes))];
+  const containers = await containerAdvice(found.group, nodes);
+  const programAdvice = [...leftOut, ...additions.advice, ...containers.warnings];
   const earlier = found.draft === undefined ? previous : undefined;
   const removals = await nodeRemovals(session, found, nodes, earlier);
   const record = await nextRecord(found, nodes, options, previous, removals);
@@ -138,6 +140,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   const effects = [
     ...git.effects,
     ...aof.effects,
+    ...containers.effects,
     ...(record.isUnfinished && flags.paused !== true ? [resumeStep(spec)] : []),
   ];
   const listed = [...changes, ...effects];
