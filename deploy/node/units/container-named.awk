@@ -4,6 +4,7 @@
 #   is_tied     a command creates it, or ExecStart= itself starts it
 #   is_named    a command may start it
 #   is_direct   that command is ExecStart= itself
+#   is_past_pre that command is not one of ExecStartPre=
 #   is_kept     a command stays with it, which a script does not do with a database
 #   is_stopped  ExecStop= or ExecStopPost= stops it
 # The commands that leave a container running are numbered up to `launches`. launched[N, c] exists for each of their
@@ -12,16 +13,23 @@
 function match_named(is_compose, verb, at,    c) {
   is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_detached(verb, at))
   launches += is_launch
+  if (source != "client" && phase != "#Pre" && verb ~ /^(run|create|up|start|attach)$/) ends_with_launch = is_launch
   for (c = 1; c <= count; c++) {
     if (is_compose) match_named_service(verb, at, c)
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
   }
 }
-function is_detached(verb, at) { return verb ~ /^(run|up)$/ && words(at, last) ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait)( |$)/ }
+# A throwaway container has no restart policy, and a -d after its image would be an option of its own command.
+function is_detached(verb, at,    line) {
+  line = words(at, last) " "
+  if (verb == "run" && line ~ / --rm / && line !~ / --name[ =]/) return 0
+  return verb ~ /^(run|up)$/ && line ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait) /
+}
 function may_start(c, is_certain) {
   if (is_certain) is_tied[c] = 1
   else is_named[c] = 1
+  if (source != "client" && phase != "#Pre") is_past_pre[c] = 1
   if (source == "main") is_direct[c] = 1
   if (is_launch) launched[launches, c] = is_certain
   else if (is_certain) is_kept[c] = 1
@@ -57,12 +65,14 @@ function match_name(verb, at, c) {
 }
 function is_following(verb, at) { return verb == "wait" || (verb == "logs" && words(at, last) ~ / (-t?ft?|--follow)( |$)/) }
 
-function match_stop(is_compose, verb, at,    c) {
-  if (verb !~ /^(stop|kill|rm|down)$/) return
-  has_stop_command = 1
+# The folders and variables of the start commands say nothing about these.
+function match_stop(is_compose, verb, at,    c, start_text) {
+  if (verb !~ (is_compose ? "^(stop|kill|down)$" : "^(stop|kill|rm)$")) return
+  start_text = text; text = stop_text
   for (c = 1; c <= count; c++)
     if ((is_tied[c] || is_named[c]) && (is_compose ? is_service_of_call(verb, at, c) && is_project_certain(c) : has_argument(at, c)))
       is_stopped[c] = 1
+  text = start_text
 }
 
 function has_argument(at, c) {
@@ -84,12 +94,12 @@ function own_older_containers(    c, n, is_certain) {
   for (n = 1; has_no_process && n <= launches; n++)
     if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
   if (is_program_known()) return
-  # An active unit without a process has its program in a container, and so would a oneshot unit that is down.
-  is_certain = (has_no_process || (is_oneshot && state == "down")) && is_one_program() && !has_other_program()
+  # An active unit without a process has its program in a container.
+  is_certain = has_no_process && is_one_program() && !has_other_program()
   for (c = 1; c <= count; c++) {
-    if (!is_candidate_program(c)) continue
+    if (!is_candidate_program(c) || !is_past_pre[c]) continue
     if (is_certain) owned[id[c]] = 1
-    else is_unclear[c] = !has_stop_command && (has_no_process || id[c] in was_unclear)
+    else is_unclear[c] = has_no_process || id[c] in was_unclear
   }
 }
 function is_candidate_program(c) {
@@ -117,8 +127,9 @@ function is_one_program(    n, c, candidate_count, tied_count) {
   }
   return candidate_count == 1
 }
-# True if one of the commands starts none of the containers that run without the unit.
+# True if the unit goes on to run something else, or one of its commands starts none of the containers that run without it.
 function has_other_program(    n, c, is_running) {
+  if (!ends_with_launch) return 1
   for (n = 1; n <= launches; n++) {
     is_running = 0
     for (c = 1; c <= count; c++) if ((n, c) in launched && pid[c] != 0 && !is_own(c)) is_running = 1

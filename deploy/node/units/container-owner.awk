@@ -53,17 +53,20 @@ $1 == "#client" {
   read_line($0)
   next
 }
-/^#(Pre|Main|Post|Stop)$/ { phase = $0; source = phase == "#Main" ? "main" : "script"; next }
-$1 == "#script" { source = "script"; script = $2; next }
+/^#(Pre|Main|Post|Stop)$/ { phase = $0; script = ""; source = phase == "#Main" ? "main" : "script"; next }
+$1 == "#script" { source = "script"; script = $2; if (phase != "#Stop") is_start_script[script] = 1; next }
 NF > 0 {
   # systemd shows the program's path before its arguments.
   sub(/^[{] path=[^;]*; argv\[\]=/, "")
+  # A script that both starts and stops the program may also have commands that the unit never runs.
+  if (phase == "#Stop" && script in is_start_script) next
   lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase; scripts[line_count] = script
-  text = text " " plain($0)
+  if (phase == "#Stop") stop_text = stop_text " " plain($0)
+  else text = text " " plain($0)
 }
 
 END {
-  gsub(/[=:]-?/, " & ", text)
+  gsub(/[=:]-?/, " & ", text); gsub(/[=:]-?/, " & ", stop_text)
   began = unit_began; project = ""; folder = unit_folder
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; script = scripts[l]; read_line(lines[l]) }

@@ -211,6 +211,42 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     bothOlder,
     '',
   ],
+  "a hook in another project's folder": [
+    main('docker compose up') + onStop('/opt/other/backup.sh'),
+    inProject,
+    'a b',
+  ],
+  'a stop of one of two projects': [
+    script('cd /opt/other', 'docker compose up -d', 'cd /opt/bot', 'docker compose up -d', 'exec bot') +
+      onStop('docker compose down'),
+    [olderInProject, { name: 'c', since: -500, folder: '/opt/other' }],
+    'a',
+  ],
+  'a stop command that names neither of two older containers': [
+    withoutProcess(startOrCreate('a'), startOrCreate('b')) + onStop('docker stop $NAME'),
+    bothOlder,
+    'a? b?',
+  ],
+  'one script for the start and the stop': [
+    `${script('docker start a', 'docker stop a')}\n#Stop\n#script start.sh\ndocker start a\ndocker stop a`,
+    [older],
+    '',
+  ],
+  'a removal of stopped services': [
+    script('docker compose up -d a', 'exec bot') + onStop('docker compose rm -f'),
+    [olderInProject],
+    '',
+  ],
+  'a database in ExecStartPre=, and no process': [
+    `#no-process\n#Pre\ndocker start a\n${script('pm2 start bot')}`,
+    [older],
+    '',
+  ],
+  "a helper's own -d, and no process": [
+    withoutProcess('docker run --rm tool curl -d x', startOrCreate('a')),
+    [older],
+    'a',
+  ],
   'a container that only the stop runs': [script('exec bot') + onStop('docker run --name a bot'), [a], ''],
   'an early restart of what the script has found running': [
     `#found ${idOf('a')} ${began * 100}\n${script('docker start a', 'exec bot')}`,
@@ -378,6 +414,16 @@ const independentCases: Readonly<Record<string, readonly [string, readonly Conta
     [olderInProject],
     '',
   ],
+  'a oneshot unit that runs its program in the foreground': [
+    oneshot('docker start a', 'docker run --rm --name b bot'),
+    [older],
+    'a',
+  ],
+  'a oneshot unit with a database in ExecStartPre=': [
+    `#Pre\ndocker start a\n${oneshot('tmux new -d bot')}`,
+    [older],
+    'a',
+  ],
   'all containers of a oneshot unit': [oneshot(startOrCreate('a'), 'docker start b'), bothOlder, ''],
   'a container that ExecStop= stops': [useDatabase + onStop('docker rm -f a'), [older], ''],
   'one of two containers of a oneshot unit': [oneshot(startOrCreate('a'), startOrCreate('b')), [older], 'a'],
@@ -457,10 +503,8 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     assert.deepEqual(owned(`${elsewhere}\n${main('docker run --name a bot')}`, [a], 'down'), []);
   });
 
-  test(`${program} gives a stopped oneshot unit its only container, which somebody has started by hand`, () => {
-    const names = (...lines: string[]) => owned(oneshot(...lines), [older], 'down').map(([, , name]) => name);
-    assert.deepEqual(names(startOrCreate('a')), ['a']);
-    assert.deepEqual(names(startOrCreate('a'), startOrCreate('b')), []);
+  test(`${program} gives a stopped oneshot unit no container that may be a database`, () => {
+    assert.deepEqual(owned(oneshot(startOrCreate('a'), 'tmux new -d bot'), [older], 'down'), []);
   });
 
   test(`${program} finds the container that a restart of the unit has replaced`, () => {
