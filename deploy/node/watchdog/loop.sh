@@ -9,7 +9,7 @@ log() { detach printf '%s\n' "$@"; } # LINE...; journalctl -u understudy-lease-G
 
 tell_state() {
   [ "$state" != "$1" ] || return 0
-  state=$1 stop_accepted=no close_failed=no
+  state=$1 stop_accepted=no killed='' close_failed=no
   note state "$1"
 }
 
@@ -103,7 +103,7 @@ watch_once() { # $interval: the pause (s) before the next check
   interval=$seconds
 }
 watch() {
-  local limiter=within patience=1 aliases='' stop_accepted close_failed interval logged_stop='' terms='' redis_port
+  local limiter=within patience=1 aliases='' stop_accepted killed close_failed interval logged_stop='' terms='' redis_port
   local state=none redis_host='' learn_at=0 readmit_at=0 resume_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
   # For observe, and for arm, which leaves a watchdog with the same terms running.
   read -r terms _ <"$run/terms"

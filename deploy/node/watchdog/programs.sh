@@ -51,7 +51,15 @@ kill_programs() { # UNIT...
   systemd kill -s KILL -- "$@"
 }
 
-stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $stop_accepted.
+# A unit's stop commands may go on long after its program was killed. Only a unit that the last call has not killed is
+# news, since the controller takes a late stop for an overlap.
+has_new_run() { # UNIT...
+  local unit
+  for unit; do case "$killed " in *" $unit "*) ;; *) return 0 ;; esac; done
+  return 1
+}
+
+stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $stop_accepted and $killed.
   local kill_at="$1" unit running jobs
   shift
   # It may have been installed again since the watchdog started.
@@ -66,9 +74,9 @@ stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $st
   recall_jobs "$@"
   set -- "$@" $jobs
   # Units that are down are stopped once, too: a start may be queued.
-  find_running "$@" || [ "$stop_accepted" = no ] || return 0
+  find_running "$@" || [ "$stop_accepted" = no ] || { killed='' && return 0; }
   ! has_time 1 || return 0
-  if [ -n "$running" ]; then
+  if has_new_run $running; then
     note ended "$up$running"
     log "Stopped$running: this node's lease has expired and no replica is connected to its Redis, so another node may have taken over." \
       "They start again when the controller is back, or when every other node replicates from this one. If the controller is lost and no other node runs them, run: sh $0 take-over $group"
@@ -80,4 +88,5 @@ stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $st
     [ "$hundredths" -lt "$kill_at" ] || { kill_programs "$@"; break; }
     pause 0.2
   done
+  killed=$running
 }

@@ -325,6 +325,22 @@ onShells('the watch', (stage) => {
     assert.ok(at >= 1005 && at <= 1005.25, String(at));
   });
 
+  it('dates the stop once, although a stop command keeps the unit busy after the kill', async () => {
+    await set('');
+    await stage().unit(equity, 'active', { 'on-stop': 'echo deactivating >ActiveState', 'on-kill': ':' });
+    const journal: string[] = [];
+    await runWatchdog(stage(), { journal, end: 1015 });
+    assert.match((await stage().get(`${run}/ended`)) ?? '', /^1002\.00 /);
+    assert.equal(journal.filter((line) => line.startsWith('Stopped')).length, 1);
+  });
+
+  it('dates the stop anew if a unit is started after the first stop', async () => {
+    await set('');
+    const after = { 100500: `echo active >state/units/${crypto}/ActiveState` };
+    await runWatchdog(stage(), { after, end: 1010 });
+    assert.match((await stage().get(`${run}/ended`)) ?? '', /^100[56]\.\d+ quantshift-crypto\.service\n$/);
+  });
+
   it('closes Redis before it calls systemctl', async () => {
     await set('');
     await runWatchdog(stage(), { end: 1003 });
