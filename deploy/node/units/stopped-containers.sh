@@ -6,10 +6,12 @@
 # Reads: $record (container-record.sh), $policies (restart-policies.sh) and $group_redis (container-redis.sh).
 
 # Runs ACTION ID NAME POLICY VERDICT for each line of container-stopped.awk. COMMAND notes the unit in a copy of its
-# record, so that a hanging engine delays no stop, and leaves no doubt. Returns 1 if the engine does not answer.
+# record, so that a hanging engine delays no stop, and leaves no doubt. Returns 1 if the engine does not answer. Sets
+# $has_answer to yes if it has answered.
 each_stopped_container() { # ACTION COMMAND...
   local action="$1" unit_record="$record" record records found line status=0
   shift
+  has_answer=no
   records=$(mktemp -d) || return 1
   record=$records/${unit_record##*/}
   mkdir "$record"
@@ -17,6 +19,7 @@ each_stopped_container() { # ACTION COMMAND...
   "$@"
   if [ ! -e "$record/open" ]; then :
   elif found=$(match_stopped_containers); then
+    has_answer=yes
     printf '%s\n' "$found" | grep '^[^#]' | while read -r line; do "$action" $line; done
   else status=1
   fi
@@ -38,15 +41,18 @@ independent_file() { echo "${policies:+${policies%/*}}/independent-containers/${
 
 # Prints what it has done, and returns 1 if the engine does not answer. COMMAND is as for each_stopped_container.
 check_policies() { # COMMAND...
-  local independent
+  local independent has_answer
   independent=$(independent_file)
-  mkdir -p "${independent%/*}" && each_stopped_container follow_verdict "$@" && true >>"$independent"
+  each_stopped_container follow_verdict "$@" || return 1
+  [ $has_answer = no ] || create_independent_file
 }
+create_independent_file() { mkdir -p "${independent%/*}" && true >>"$independent"; }
 follow_verdict() { # ID NAME POLICY VERDICT
   case $4 in own) take_stopped_policy "$@" ;; independent) leave_to_engine "$@" ;; esac
 }
 leave_to_engine() { # ID NAME
   local policy
+  create_independent_file
   grep -Fqsx "#independent $2" "$independent" || echo "#independent $2" >>"$independent"
   ! return_policy "$1" "$2" || echo "restored the restart policy $policy of the container $2, which runs without its unit"
 }
