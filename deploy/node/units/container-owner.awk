@@ -7,10 +7,10 @@
 #   ...                                 the lines of container-redis.awk
 #   #had NAME                           a container that the unit has had since it was last down
 #   #independent NAME                   one that has run without the unit (container-stopped.awk)
-#   #found ID BEGAN                     one that ran already when the unit began at BEGAN
 #   #first-check                        nothing is known yet of which those are
+#   #found ID BEGAN                     a container that ran already when the unit began at BEGAN
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
-#   #unit BEGAN FOLDER                  followed by the output of start_text (containers.sh)
+#   #unit BEGAN FOLDER                  followed by the output of unit_text (containers.sh)
 #   #oneshot, #no-process               the unit has that type, or is active without a process
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
 # BEGAN is an uptime in hundredths of a second, the variable `boot` is the time of the boot, and `uptime` the seconds
@@ -53,13 +53,13 @@ $1 == "#client" {
   read_line($0)
   next
 }
-/^#(Pre|Main|Post|Stop)$/ { phase = $0; script = ""; source = phase == "#Main" ? "main" : "script"; next }
-$1 == "#script" { source = "script"; script = $2; if (phase != "#Stop") is_start_script[script] = 1; next }
+/^#(Pre|Main|Post|Stop)$/ { phase = $0; script = script_path = ""; source = phase == "#Main" ? "main" : "script"; next }
+$1 == "#script" { source = "script"; script = $2; script_path = $NF; if (phase != "#Stop") is_start_script[script_path] = 1; next }
 NF > 0 {
   # systemd shows the program's path before its arguments.
   sub(/^[{] path=[^;]*; argv\[\]=/, "")
   # A script that both starts and stops the program may also have commands that the unit never runs.
-  if (phase == "#Stop" && script in is_start_script) next
+  if (phase == "#Stop" && script_path in is_start_script) next
   lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase; scripts[line_count] = script
   if (phase == "#Stop") stop_text = stop_text " " plain($0)
   else text = text " " plain($0)
@@ -288,7 +288,7 @@ function is_assigned(value) {
 
 function match_compose(verb, at,    c, is_attached) {
   if (verb !~ /^(up|run|start|exec|logs|wait)$/) return
-  is_attached = verb != "start" && words(at, last) !~ / (-d|--detach|--wait)( |$)/
+  is_attached = verb != "start" && !is_detached(verb, at)
   for (c = 1; c <= count; c++) {
     if (service[c] == "" || is_one_off[c] != (verb == "run") || !is_in_project(c, at) || !is_chosen(c, verb, at)) continue
     if (verb ~ /^(logs|wait)$/) is_followed[c] = is_followed[c] || source == "client"

@@ -21,6 +21,7 @@
 container_owner() {
   cat "$parts/units/container-redis.awk"
   cat "$parts/units/container-named.awk"
+  cat "$parts/units/container-older.awk"
   cat "$parts/units/container-stopped.awk"
   cat "$parts/units/container-owner.awk"
 }
@@ -60,7 +61,7 @@ note_clients() { # PID...
 
 # A client that starts a detached container exits too soon to be seen. So the unit's commands and scripts supply names
 # to ask the engine about. BEGAN is the uptime of the unit's start in hundredths of a second, or 0. TEXT is from
-# start_text, and ENVIRONMENT has a variable to a line. IDS are as in `client`, if the unit has a user of its own.
+# unit_text, and ENVIRONMENT has a variable to a line. IDS are as in `client`, if the unit has a user of its own.
 note_declared() { # BEGAN FOLDER TEXT ENVIRONMENT [IDS]
   local text call
   text="#unit $1 $(printf '%s' "$2" | tr ' ' '?')/

@@ -7,10 +7,11 @@
 #   independent  a running container that is such a service
 #   started      one that counts as the unit's only because a script has started it, and still has its policy
 
-function print_verdicts(    c, verdict) {
+function print_verdicts(    c, verdict, own_count) {
+  for (c = 1; c <= count; c++) own_count += pid[c] != 0 && is_own(c)
   for (c = 1; c <= count; c++) {
     if (!is_tied[c] && !is_named[c]) continue
-    verdict = pid[c] == 0 ? stopped_verdict(c) : is_independent(c) ? "independent" : is_only_started(c) ? "started" : ""
+    verdict = pid[c] == 0 ? stopped_verdict(c) : is_independent(c) ? "independent" : is_only_started(c, own_count) ? "started" : ""
     if (verdict != "") print id[c], name[c], policy[c], verdict
   }
 }
@@ -27,8 +28,7 @@ function is_independent(c) {
   if (is_own(c) || is_unclear[c] || must_be_program(c) || (is_oneshot && !has_other_program())) return 0
   return is_first_check || started[c] + start_window <= boot + uptime
 }
-function is_only_started(c,    other, own_count) {
-  for (other = 1; other <= count; other++) own_count += pid[other] != 0 && is_own(other)
+function is_only_started(c, own_count) {
   return is_own(c) && policy[c] != "no" && !is_direct[c] && !must_be_program(c) && foreign_redis(c) == "" && (!is_oneshot || own_count > 1)
 }
 

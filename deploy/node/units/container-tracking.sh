@@ -26,7 +26,7 @@ expect_own_redis() {
 # The engine is asked when a unit's processes change. Since a container may come later, as after a download of its
 # image, that is repeated with a backoff of up to 30 s.
 look_at_containers() { # REDISUNIT UNIT...
-  local n=0 unit service jobs word doubt real record policies engine_path
+  local n=0 unchecked='' unit service jobs word doubt real record policies engine_path
   container_lines=''
   has_engine || return 0
   shift
@@ -40,12 +40,14 @@ look_at_containers() { # REDISUNIT UNIT...
     for service in $jobs; do
       enter_record "$service"
       ! is_tracking_due "$unit" "$word" || detach beside_probes track_service "$service" "$unit"
-      ! is_policy_check_due "$unit" || detach beside_probes take_stopped_policies "$unit"
+      ! is_policy_check_due "$unit" || unchecked="$unchecked $unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
       [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
       [ "$service" != "$unit" ] || report_restarts $n
     done
   done
+  # One after the other: all units are due at the same time, and their clients would fill every core.
+  [ -z "$unchecked" ] || detach beside_probes take_stopped_policies $unchecked
 }
 # The processes show at once whether the program is down again, while the engine is asked with a backoff.
 report_restarts() { # INDEX

@@ -23,8 +23,8 @@ named_files() { # TEXT FOLDERS
   done
 }
 
-# Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME"
-# precedes each.
+# Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME
+# PATH" precedes each.
 with_scripts() { # COMMAND FOLDER
   local text="$1" more="$1" folders="$2 /usr/local/bin" seen=' ' files file _
   [ -n "$1" ] || return 0
@@ -35,7 +35,8 @@ with_scripts() { # COMMAND FOLDER
       case $file in *.sh) ;; *) [ "$(head -c 2 "$root$file" | tr -d '\0')" = '#!' ] || continue ;; esac
       seen="$seen$file " folders="$folders ${file%/*}"
       more="$more
-$(echo "#script ${file##*/}" && head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
+$(echo "#script ${file##*/} $(readlink -f "$root$file")" &&
+        head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
     done
     [ -n "$more" ] || break
     text="$text
@@ -45,7 +46,7 @@ $more"
 } 2>/dev/null
 
 # Prints a unit's text for container-owner.awk.
-start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST EXECSTOP]
+unit_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST EXECSTOP]
   echo '#Pre' && with_scripts "${3-}" "$1" && echo '#Main' && with_scripts "$2" "$1" &&
     echo '#Post' && with_scripts "${4-}" "$1" && echo '#Stop' && with_scripts "${5-}" "$1"
 }
@@ -85,13 +86,13 @@ read_commands() { # UNIT
 $shown
 END
   [ "$active $main_pid" != 'active 0' ] || has_own_process "$id" || traits="$traits#no-process$line_end"
-  text=$traits$(start_text "$folder" "$main" "$pre" "$post" "$stop")
+  text=$traits$(unit_text "$folder" "$main" "$pre" "$post" "$stop")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")
   [ -n "$call" ] || return 0
   # A command with the prefix + or ! runs as root.
   [ $is_start_only = no ] || privileged=$pre$post$privileged
-  [ "$call" != "$(first_call "$(start_text "$folder" "$privileged")")" ] || return 0
+  [ "$call" != "$(first_call "$(unit_text "$folder" "$privileged")")" ] || return 0
   ids=$(ids_named "$user" "$primary" $supplementary)
   variables=HOME=$(getent passwd "$user" | cut -d: -f6)$line_end$variables
 }

@@ -232,6 +232,11 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older],
     '',
   ],
+  "a stop script with the start script's name": [
+    `${script('docker start a')}\n#Stop\n#script start.sh /opt/stop/start.sh\ndocker stop a`,
+    [older],
+    'a',
+  ],
   'a removal of stopped services': [
     script('docker compose up -d a', 'exec bot') + onStop('docker compose rm -f'),
     [olderInProject],
@@ -438,7 +443,7 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const files = ['redis', 'named', 'stopped', 'owner'].map((part) =>
+    const files = ['redis', 'named', 'older', 'stopped', 'owner'].map((part) =>
       join(repository, `deploy/node/units/container-${part}.awk`),
     );
     const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];

@@ -212,7 +212,7 @@ function noteDeclared({ place, definition, command, environment }: StartableUnit
   const record = recordOf(place);
   const began = (record?.main ?? record?.supervisor)?.startTicks ?? 0;
   const folder = shellWord(definition.workingDirectory);
-  const text = `"$(start_text ${folder} ${shellWord(`${command.join(' ')} `)})"`;
+  const text = `"$(unit_text ${folder} ${shellWord(`${command.join(' ')} `)})"`;
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   return `note_declared ${began} ${folder} ${text} ${shellWord(variables.join('\n'))}`;
 }

@@ -42,6 +42,14 @@ function stoppedIn(line: string): StoppedContainer[] {
   return [{ unit, kind: 'stopped', container, client: client.split(' '), isOwn: verdict === 'own' }];
 }
 
+/** Parses the lines `started-container UNIT NAME`: containers that are a unit's only because its script started them. */
+export function startedContainersIn(lines: readonly string[]): { unit: string; container: string }[] {
+  return lines.flatMap((line) => {
+    const [, unit, container] = /^started-container ([\w@:.\\-]+) ([\w.-]+)$/.exec(line) ?? [];
+    return unit === undefined || container === undefined ? [] : [{ unit, container }];
+  });
+}
+
 /**
  * Adds the state of a unit's containers to its view. `doubt` is the text of that file of container-record.sh. A unit
  * that is down counts as stopping while its program may still run.

@@ -2,7 +2,11 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { redisUnitOf } from '../../../../crd/spec/node-spec.ts';
 import { containerFindingsOn } from '../../../../reconcilers/doctor/container-checks.ts';
 import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
-import { containerFaultsIn, containerScript } from '../../../adapters/hosts/ssh/container-report.ts';
+import {
+  containerFaultsIn,
+  containerScript,
+  startedContainersIn,
+} from '../../../adapters/hosts/ssh/container-report.ts';
 import { asRoot } from './admin-logins.ts';
 import type { Listed } from './changes.ts';
 import { type NodeState, programsOf } from './node-changes.ts';
@@ -37,13 +41,9 @@ async function adviceOn(group: FailoverGroup, { name, login, redis }: NodeState)
   const faults = containerFaultsIn(lines).filter((fault) => fault.kind !== 'stopped' || !fault.isOwn);
   return {
     warnings: containerFindingsOn(name, faults).map(({ message }) => message),
-    effects: lines.flatMap((line) => effectOf(name, line)),
+    effects: startedContainersIn(lines).map(({ unit, container }) => ({
+      on: name,
+      summary: `Count the container ${container} as part of ${unit}, which has started it. It loses its restart policy, and stops whenever that unit does. A database that others need belongs in a unit of its own`,
+    })),
   };
-}
-
-function effectOf(node: string, line: string): Listed[] {
-  const [, unit, container] = /^started-container ([\w@:.\\-]+) ([\w.-]+)$/.exec(line) ?? [];
-  if (unit === undefined) return [];
-  const summary = `Count the container ${container} as part of ${unit}, which has started it. It loses its restart policy, and stops whenever that unit does. A database that others need belongs in a unit of its own`;
-  return [{ on: node, summary }];
 }

@@ -1,0 +1,52 @@
+# Finds the unit's among the running containers that it has not started, since the engine did that by a restart policy.
+# It runs together with container-owner.awk, and reads what container-named.awk has set.
+
+# Sets is_unclear for the containers that may be either the unit's program or a database.
+function own_older_containers(    c, n, is_certain) {
+  for (c = 1; c <= count; c++) if (is_stopped[c] && is_candidate_program(c)) owned[id[c]] = 1
+  for (n = 1; has_no_process && n <= launches; n++)
+    if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
+  if (is_program_known()) return
+  # An active unit without a process has its program in a container.
+  is_certain = has_no_process && is_one_program() && !has_other_program()
+  for (c = 1; c <= count; c++) {
+    if (!is_candidate_program(c) || !is_past_pre[c]) continue
+    if (is_certain) owned[id[c]] = 1
+    else is_unclear[c] = has_no_process || id[c] in was_unclear
+  }
+}
+function is_candidate_program(c) {
+  if (pid[c] == 0 || !(is_tied[c] || is_named[c]) || id[c] in is_elsewhere || id[c] in taken) return 0
+  return (is_stopped[c] || !(name[c] in independent)) && foreign_redis(c) != "group-redis"
+}
+function is_program_known(    c, known) {
+  for (c = 1; c <= count; c++) if (is_own(c)) return 1
+  # The check of the stopped containers has the names of all units.
+  if (task != "stopped") for (known in had) return 1
+  return 0
+}
+function is_tied_by(n, c) { return (n, c) in launched && launched[n, c] }
+function launches_own(n,    c) {
+  for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_own(c)) return 1
+  return 0
+}
+# True if there is only one candidate, or one command creates them all.
+function is_one_program(    n, c, candidate_count, tied_count) {
+  for (c = 1; c <= count; c++) candidate_count += is_candidate_program(c)
+  for (n = 1; n <= launches; n++) {
+    tied_count = 0
+    for (c = 1; c <= count; c++) tied_count += is_tied_by(n, c) && is_candidate_program(c)
+    if (tied_count == candidate_count) return 1
+  }
+  return candidate_count == 1
+}
+# True if the unit goes on to run something else, or one of its commands starts none of the containers that run without it.
+function has_other_program(    n, c, is_running) {
+  if (!ends_with_launch) return 1
+  for (n = 1; n <= launches; n++) {
+    is_running = 0
+    for (c = 1; c <= count; c++) if ((n, c) in launched && pid[c] != 0 && !is_own(c)) is_running = 1
+    if (!is_running) return 1
+  }
+  return 0
+}
