@@ -80,6 +80,8 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
   if (needHost.includes(reason))
     return group.now - (node.memory.hostMissingSince ?? Number.NEGATIVE_INFINITY) < startUpMs;
   if (condition === undefined || node.name !== primary?.name) return false;
+  // `programsDown` reports a move that takes too long.
+  if (reason === Reason.UnitsNotRunning && isHandingOver(pass, node)) return haveNotCrashed(node);
   return isPassingStep(pass, node, found) && isFresh(group, found, condition, startUpMs);
 }
 
@@ -87,18 +89,22 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
 function isPassingStep(pass: Pass, primary: NodeFacts, { reason }: Found): boolean {
   // Redis can answer before sshd does.
   if (reason === Reason.CandidateHostSilent) return primary.host.state === 'silent';
-  if (reason === Reason.UnitsNotRunning) return areAboutToRun(pass, primary) && haveNotFailed(primary);
+  if (reason === Reason.UnitsNotRunning) return areAboutToStart(pass, primary) && haveNotFailed(primary);
   return reason === Reason.FencingMissing && awaitsWatchdog(pass.group, primary);
 }
 
-/** Whether this pass starts the primary's programs, or moves them to another node. */
-const areAboutToRun = ({ plan, verdict }: Pass, { name }: NodeFacts): boolean =>
-  plan.unitsBlocked === undefined &&
-  (verdict.change !== undefined ||
-    plan.actions.some((action) => action.kind === 'startUnits' && action.node === name));
+/** Whether a planned move stops the primary's programs. A stop that times out leaves its unit `failed`. */
+const isHandingOver = ({ verdict }: Pass, { host }: NodeFacts): boolean =>
+  verdict.change !== undefined && host.state === 'answers';
 
-const haveNotFailed = ({ host, memory }: NodeFacts): boolean =>
-  unitsOn(host).every(({ state }) => state !== 'failed') &&
+const areAboutToStart = ({ plan }: Pass, { name }: NodeFacts): boolean =>
+  plan.unitsBlocked === undefined &&
+  plan.actions.some((action) => action.kind === 'startUnits' && action.node === name);
+
+const haveNotFailed = (node: NodeFacts): boolean =>
+  unitsOn(node.host).every(({ state }) => state !== 'failed') && haveNotCrashed(node);
+
+const haveNotCrashed = ({ memory }: NodeFacts): boolean =>
   Object.values(memory.unitRuns ?? {}).every(({ crashes, quickExits = 0 }) => crashes + quickExits === 0);
 
 /** Whether the next probe starts the node's watchdog, by renewing its lease. */

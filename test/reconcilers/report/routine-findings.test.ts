@@ -139,6 +139,20 @@ test('a program that has crashed, or whose start is refused, is critical at once
   assert.equal((await reportedUnder('UnitsPlaced', refused, 2)).at(-1), 'critical UnitsNotRunning');
 });
 
+test('programs that a switchover has stopped are no fault, even if their stop timed out or took long', () => {
+  const stopped = (state: 'stopped' | 'failed', seconds: number, crashes = 0) => {
+    const unitRuns = Object.fromEntries(units.map((name) => [name, { ends: 1, crashes, upSince: 0 }]));
+    const options = {
+      spec: { primary: 'ct101' },
+      nodes: { ct100: { host: machine(state), memory: { unitRuns } } },
+    };
+    const status = { findings: findingsOf(options), ...failing('UnitsPlaced', seconds) };
+    return severityOf('UnitsNotRunning', { ...options, status });
+  };
+  assert.deepEqual([stopped('failed', 1), stopped('stopped', 20)], ['info', 'info']);
+  assert.equal(stopped('failed', 1, 1), 'critical');
+});
+
 test('an undrain raises no warning while the next probe is about to start the watchdog', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   group.annotations = { [drainAnnotation]: 'b' };
