@@ -201,9 +201,11 @@ adopt_container() { # ID PID NAME POLICY [EXEC_IDS]
   else
     confirm_policy "$1" "$3"
   fi
-  is_container_process "$2" "$1" || has_just_exited "$1" || doubt=' remote'
+  is_container_process "$2" "$1" || was_local "$1" "$2" || has_just_exited "$1" || doubt=' remote'
   echo "$1 $2 $3$doubt"
 }
+# Podman goes on listing a container whose monitor was killed with it.
+was_local() { grep -Eqsx "$1 $2 [^ ]+( restarts)?" "$record/containers"; } # ID PID
 # An engine lists a container for a moment after its process has exited.
 has_just_exited() { # ID
   sleep 0.3

@@ -138,6 +138,20 @@ onShells("a unit's containers", (stage) => {
     assert.match(verdict(await stage().run(['start', group, '1', bot])), /earlier copy may still be running/);
   });
 
+  for (const [what, wasSeenHere, expected] of [
+    ['that was killed here has ended, although its engine still lists it', true, /^done/],
+    ['whose process was never on this machine is in doubt while its engine lists it', false, /^unknown/],
+  ] as const)
+    it(`a container ${what}`, async () => {
+      await define('/usr/bin/docker start -a bot');
+      await stage().put('root/usr/bin/docker', engine.replace(/stop\) .*/, ''));
+      await stage().put('root/container', `${listed.replaceAll(time, JSON.stringify(new Date()))}\n`);
+      if (wasSeenHere) await untilRecorded('containers');
+      await stage().put('root/proc/5000077/stat', '5000077 (work) Z 76\n');
+      await untilRecorded('containers');
+      assert.match(await stop(), expected);
+    });
+
   /** Redis's port is known, and this process listens on it. */
   async function listen(pid: number): Promise<void> {
     await stage().put(`root/etc/understudy/${group}.conf`, 'port 6379\n');
