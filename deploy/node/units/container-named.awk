@@ -1,12 +1,13 @@
 # Finds the containers that a unit's commands name, whenever those began. It runs together with container-owner.awk.
 #
 # Sets, for each container:
-#   is_tied     a command creates it, or ExecStart= itself starts it
-#   is_named    a command may start it
-#   is_direct   that command is ExecStart= itself
-#   is_past_pre that command is not one of ExecStartPre=
-#   is_kept     a command stays with it, which a script does not do with a database
-#   is_stopped  ExecStop= or ExecStopPost= stops it
+#   is_tied       a command creates it, or ExecStart= itself starts it
+#   is_named      a command may start it
+#   is_direct     that command is ExecStart= itself
+#   is_past_pre   that command is not one of ExecStartPre=
+#   is_kept       a command stays with it, which a script does not do with a database
+#   is_stopped    ExecStop= or ExecStopPost= stops it
+#   is_restarted  a start command stops it first
 # The commands that leave a container running are numbered up to `launches`. launched[N, c] exists for each of their
 # containers, and is 1 if that command ties it.
 
@@ -14,7 +15,9 @@ function match_named(is_compose, verb, at,    c) {
   is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_detached(verb, at))
   launches += is_launch
   if (source != "client" && phase != "#Pre" && verb ~ /^(run|create|up|start|attach)$/) ends_with_launch = is_launch
+  if (script_path != "" && verb ~ /^(run|create|up|start)$/) is_start_script[script_path] = 1
   for (c = 1; c <= count; c++) {
+    if (source != "client" && stops(is_compose, verb, at, c)) is_restarted[c] = 1
     if (is_compose) match_named_service(verb, at, c)
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
@@ -23,7 +26,7 @@ function match_named(is_compose, verb, at,    c) {
 # A throwaway container has no restart policy, and a -d after its image would be an option of its own command.
 function is_detached(verb, at,    line) {
   line = words(at, last) " "
-  if (verb == "run" && line ~ / --rm / && line !~ / --name[ =]/) return 0
+  if (verb == "run" && line ~ / --rm / && line !~ / --name[ =]/) return line ~ /^run( -[^ ]+)* (-[a-z]*d[a-z]*|--detach) /
   return verb ~ /^(run|up)$/ && line ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait) /
 }
 function may_start(c, is_certain) {
@@ -67,12 +70,16 @@ function is_following(verb, at) { return verb == "wait" || (verb == "logs" && wo
 
 # The folders and variables of the start commands say nothing about these.
 function match_stop(is_compose, verb, at,    c, start_text) {
-  if (verb !~ (is_compose ? "^(stop|kill|down)$" : "^(stop|kill|rm)$")) return
+  # A script that both starts and stops containers may also have commands that the unit never runs.
+  if (script_path in is_start_script) return
   start_text = text; text = stop_text
-  for (c = 1; c <= count; c++)
-    if ((is_tied[c] || is_named[c]) && (is_compose ? is_service_of_call(verb, at, c) && is_project_certain(c) : has_argument(at, c)))
-      is_stopped[c] = 1
+  for (c = 1; c <= count; c++) if ((is_tied[c] || is_named[c]) && stops(is_compose, verb, at, c)) is_stopped[c] = 1
   text = start_text
+}
+function stops(is_compose, verb, at, c) {
+  if (!is_compose) return verb ~ /^(stop|kill|rm)$/ && has_argument(at, c)
+  if (verb == "rm" ? words(at, last) !~ / (-[a-z]*s[a-z]*|--stop)( |$)/ : verb !~ /^(stop|kill|down)$/) return 0
+  return is_service_of_call(verb, at, c) && is_project_certain(c)
 }
 
 function has_argument(at, c) {

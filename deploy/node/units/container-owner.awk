@@ -54,13 +54,12 @@ $1 == "#client" {
   next
 }
 /^#(Pre|Main|Post|Stop)$/ { phase = $0; script = script_path = ""; source = phase == "#Main" ? "main" : "script"; next }
-$1 == "#script" { source = "script"; script = $2; script_path = $NF; if (phase != "#Stop") is_start_script[script_path] = 1; next }
+$1 == "#script" { source = "script"; script = $2; script_path = $NF; next }
 NF > 0 {
   # systemd shows the program's path before its arguments.
   sub(/^[{] path=[^;]*; argv\[\]=/, "")
-  # A script that both starts and stops the program may also have commands that the unit never runs.
-  if (phase == "#Stop" && script_path in is_start_script) next
-  lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase; scripts[line_count] = script
+  lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase
+  scripts[line_count] = script; script_paths[line_count] = script_path
   if (phase == "#Stop") stop_text = stop_text " " plain($0)
   else text = text " " plain($0)
 }
@@ -69,7 +68,10 @@ END {
   gsub(/[=:]-?/, " & ", text); gsub(/[=:]-?/, " & ", stop_text)
   began = unit_began; project = ""; folder = unit_folder
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
-  for (l = 1; l <= line_count; l++) { source = sources[l]; phase = phases[l]; script = scripts[l]; read_line(lines[l]) }
+  for (l = 1; l <= line_count; l++) {
+    source = sources[l]; phase = phases[l]; script = scripts[l]; script_path = script_paths[l]
+    read_line(lines[l])
+  }
   find_candidates()
   for (c = 1; c <= count; c++) if (is_followed[c] && is_started[c]) owned[id[c]] = 1
   own_older_containers()
@@ -219,7 +221,7 @@ function is_of_this_run(c) {
   if (source == "main") return 1
   if (!is_since(started[c], began)) return 0
   if (is_followed[c] || name[c] in had || is_early(created[c])) return 1
-  return is_early(started[c]) && !(id[c] in found_at && found_at[id[c]] == run_id)
+  return is_early(started[c]) && (is_restarted[c] || !(id[c] in found_at && found_at[id[c]] == run_id))
 }
 function is_early(time) { return is_since(time, began) && time < window_end }
 function is_new(c) { return is_since(created[c], began) && !(id[c] in taken) && (source == "client" || (created[c] < window_end && is_of_this_run(c))) }

@@ -242,10 +242,35 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [olderInProject],
     '',
   ],
-  'a database in ExecStartPre=, and no process': [
-    `#no-process\n#Pre\ndocker start a\n${script('pm2 start bot')}`,
+  'a container that only ExecStartPre= names, and no process': [
+    `#no-process\n#Pre\ndocker start a\n${script('wait-until-healthy')}`,
     [older],
-    '',
+    'a?',
+  ],
+  'a name that the start and the stop read from one file': [
+    `${script('docker start $NAME')}\n#script env.sh\nNAME=a${onStop('docker stop $NAME')}\n#script env.sh\nNAME=a`,
+    [older],
+    'a',
+  ],
+  'a stop script that the start runs too': [
+    `#Pre\n#script stop.sh\ndocker stop a\n${script('docker start a')}\n#Stop\n#script stop.sh\ndocker stop a`,
+    [older],
+    'a',
+  ],
+  'a removal that stops the services': [
+    script('docker compose up -d a', 'exec bot') + onStop('docker compose rm -sf'),
+    [olderInProject],
+    'a',
+  ],
+  'a throwaway program that has gone, and its database': [
+    withoutProcess('docker run --rm -d bot', 'docker start a'),
+    [older],
+    'a?',
+  ],
+  'a restart by the script of what it has found running': [
+    `#found ${idOf('a')} ${began * 100}\n${script('docker stop a', 'docker start a', 'exec monitor')}`,
+    [{ ...a, since: 10, created: -500 }],
+    'a',
   ],
   "a helper's own -d, and no process": [
     withoutProcess('docker run --rm tool curl -d x', startOrCreate('a')),
