@@ -204,8 +204,13 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   // Avoid duplicates: a main fault of UnitsNotRunning covers every program with that reason, any other only the first.
   const withSameReason = others.filter(({ reason }) => reason === first.reason);
   const alreadyNamed = first.reason === Reason.UnitsNotRunning ? withSameReason : withSameReason.slice(0, 1);
-  return [first, ...others.filter((one) => !alreadyNamed.includes(one))];
+  const found = [first, ...others.filter((one) => !alreadyNamed.includes(one))];
+  return verdict.change !== undefined && host.state === 'answers' ? found.map(duringMove) : found;
 }
+
+/** A move stops the programs, which may exit with any code. `programsDown` reports a long move, or a crash before it. */
+const duringMove = (found: Found): Found =>
+  found.reason === Reason.UnitsNotRunning ? { ...found, severity: 'info' } : found;
 
 /**
  * Makes UnitsStopping critical once the outage has lasted `criticalGraceMs`: no program starts until the stop is over.

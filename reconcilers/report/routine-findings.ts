@@ -80,8 +80,6 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
   if (needHost.includes(reason))
     return group.now - (node.memory.hostMissingSince ?? Number.NEGATIVE_INFINITY) < startUpMs;
   if (condition === undefined || node.name !== primary?.name) return false;
-  // `programsDown` reports a move that takes too long.
-  if (reason === Reason.UnitsNotRunning && isHandingOver(pass, node)) return haveNotCrashed(node);
   return isPassingStep(pass, node, found) && isFresh(group, found, condition, startUpMs);
 }
 
@@ -93,18 +91,12 @@ function isPassingStep(pass: Pass, primary: NodeFacts, { reason }: Found): boole
   return reason === Reason.FencingMissing && awaitsWatchdog(pass.group, primary);
 }
 
-/** Whether a planned move stops the primary's programs. A stop that times out leaves its unit `failed`. */
-const isHandingOver = ({ verdict }: Pass, { host }: NodeFacts): boolean =>
-  verdict.change !== undefined && host.state === 'answers';
-
 const areAboutToStart = ({ plan }: Pass, { name }: NodeFacts): boolean =>
   plan.unitsBlocked === undefined &&
   plan.actions.some((action) => action.kind === 'startUnits' && action.node === name);
 
-const haveNotFailed = (node: NodeFacts): boolean =>
-  unitsOn(node.host).every(({ state }) => state !== 'failed') && haveNotCrashed(node);
-
-const haveNotCrashed = ({ memory }: NodeFacts): boolean =>
+const haveNotFailed = ({ host, memory }: NodeFacts): boolean =>
+  unitsOn(host).every(({ state }) => state !== 'failed') &&
   Object.values(memory.unitRuns ?? {}).every(({ crashes, quickExits = 0 }) => crashes + quickExits === 0);
 
 /** Whether the next probe starts the node's watchdog, by renewing its lease. */

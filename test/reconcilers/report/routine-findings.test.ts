@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { drainAnnotation } from '../../../crd/annotations.ts';
+import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
@@ -150,7 +151,26 @@ test('programs that a switchover has stopped are no fault, even if their stop ti
     return severityOf('UnitsNotRunning', { ...options, status });
   };
   assert.deepEqual([stopped('failed', 1), stopped('stopped', 20)], ['info', 'info']);
-  assert.equal(stopped('failed', 1, 1), 'critical');
+  assert.equal(stopped('failed', 1, 1), 'info', 'an exit counts as a crash until the stop is confirmed');
+});
+
+test('a switchover that keeps the programs down for 30 s is critical, and so is one after their crash', () => {
+  const criticalAfter = (seconds: number, cause: string) =>
+    findingsOf({
+      spec: { primary: 'ct101' },
+      nodes: { ct100: { host: machine('failed') } },
+      status: { outage: { startTime: ago(seconds), cause } as Outage },
+    })
+      .filter(({ severity }) => severity === 'critical')
+      .map(({ reason }) => reason);
+  assert.deepEqual(
+    [
+      criticalAfter(29, 'PrimaryRequested'),
+      criticalAfter(30, 'PrimaryRequested'),
+      criticalAfter(1, 'UnitsNotRunning'),
+    ],
+    [[], ['ProgramsDown'], ['ProgramsDown']],
+  );
 });
 
 test('an undrain raises no warning while the next probe is about to start the watchdog', async () => {
