@@ -39,7 +39,7 @@ look_at_containers() { # REDISUNIT UNIT...
     ! is_timer "$unit" || recall_jobs "$unit"
     for service in $jobs; do
       enter_record "$service"
-      ! is_tracking_due "$unit" "$word" || detach beside_probes track_service "$service" "$unit"
+      ! is_tracking_due "$unit" "$word" || detach beside_probes track_unless_busy "$service" "$unit"
       ! is_policy_check_due "$unit" || unchecked="$unchecked $unit"
       ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
       [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
@@ -87,6 +87,10 @@ beside_probes() { # COMMAND...
   read -r self _ </proc/self/stat && renice 0 -p "$self"
   "$@"
 }
+# A stop waits for the record behind every question that is queued. So a later probe asks instead.
+track_unless_busy() { # SERVICE UNIT
+  if flock -n 7; then track_service "$@"; else rm -f "$run/tracked-$real"; fi
+} 7>>"$run/tracking-$real"
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
   local pids state=down id active main_pid began folder text variables ids real record policies engine_path group_redis

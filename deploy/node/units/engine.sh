@@ -82,7 +82,7 @@ ask_engine() { # SECONDS ARGUMENT...
     set -- env -i PATH="$engine_path" /bin/sh -c \
       'while IFS= read -r variable; do export "$variable"; done; exec "$@" </dev/null' sh $call "$@"
     [ -z "$uid" ] || [ "$uid" = "$(id -u)" ] || set -- setpriv --reuid="$uid" --regid="$gid" --groups="${others:-$gid}" "$@"
-    (cd / && exec timeout -s KILL "$seconds" "$@") 8>&- 9>&-
+    (cd / && exec timeout -s KILL "$seconds" "$@") 7>&- 8>&- 9>&-
   } <"$record/client"
 } 2>/dev/null
 

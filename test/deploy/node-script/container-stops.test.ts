@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
@@ -125,6 +126,27 @@ onShells("a unit's containers", (stage) => {
     await stage().put('root/engine-hangs', '');
     await probe();
     assert.equal(await record('doubt'), undefined, 'the question has timed out already');
+  });
+
+  it('a probe leaves its question to a later one while another is unanswered', async () => {
+    await define('/usr/bin/docker start -a bot');
+    const run = `root/run/understudy/${group}`;
+    await stage().put(`${run}/tracking-${bot}`, '');
+    const other = spawn('flock', [
+      join(stage().folder, run, `tracking-${bot}`),
+      'sh',
+      '-c',
+      'echo held; cat',
+    ]);
+    try {
+      await once(other.stdout, 'data');
+      await probe();
+      await until('the question is due again', async () => !(await stage().get(`${run}/tracked-${bot}`)));
+      assert.equal(await record('containers'), undefined);
+    } finally {
+      other.stdin.end();
+    }
+    await untilRecorded('containers');
   });
 
   it('a stop has no proof while the engine does not answer', async () => {
