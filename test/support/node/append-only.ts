@@ -52,11 +52,14 @@ export function leaveFiles(server: Server): void {
   server.hasRewriteFailed = false;
 }
 
-type AofView = Pick<ServerView, 'aofBytes' | 'isAofRewriting' | 'isAofRewriteFailing' | 'childSeconds'>;
+type AofView = Pick<
+  ServerView,
+  'aofBytes' | 'aofBaseBytes' | 'isAofRewriting' | 'isAofRewriteFailing' | 'childSeconds'
+>;
 
 /** INFO persistence; what is in the file beside the writes is passed over. */
 export function aofView({ data, appendOnly, firstAofSince, hasRewriteFailed }: Server, now: number): AofView {
-  if (firstAofSince === undefined) return appendOnly ? { aofBytes: data.offset } : {};
+  if (firstAofSince === undefined) return appendOnly ? { aofBytes: data.offset, aofBaseBytes: 0 } : {};
   const childSeconds = Math.floor((now - firstAofSince) / 1000);
   return {
     aofBytes: 0,
