@@ -3,7 +3,6 @@ import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { refusesAll } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { unitsOn } from '../facts/observation.ts';
 import { secondsSince } from '../facts/time/wall-clock.ts';
 import { withoutWording, worded } from '../facts/wording.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
@@ -87,7 +86,7 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
 function isPassingStep(pass: Pass, primary: NodeFacts, { reason }: Found): boolean {
   // Redis can answer before sshd does.
   if (reason === Reason.CandidateHostSilent) return primary.host.state === 'silent';
-  if (reason === Reason.UnitsNotRunning) return areAboutToStart(pass, primary) && haveNotFailed(primary);
+  if (reason === Reason.UnitsNotRunning) return areAboutToStart(pass, primary) && haveNotCrashed(primary);
   return reason === Reason.FencingMissing && awaitsWatchdog(pass.group, primary);
 }
 
@@ -95,8 +94,7 @@ const areAboutToStart = ({ plan }: Pass, { name }: NodeFacts): boolean =>
   plan.unitsBlocked === undefined &&
   plan.actions.some((action) => action.kind === 'startUnits' && action.node === name);
 
-const haveNotFailed = ({ host, memory }: NodeFacts): boolean =>
-  unitsOn(host).every(({ state }) => state !== 'failed') &&
+const haveNotCrashed = ({ memory }: NodeFacts): boolean =>
   Object.values(memory.unitRuns ?? {}).every(({ crashes, quickExits = 0 }) => crashes + quickExits === 0);
 
 /** Whether the next probe starts the node's watchdog, by renewing its lease. */

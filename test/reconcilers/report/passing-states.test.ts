@@ -1,6 +1,7 @@
 /** A command probes for itself, without the controller's memory, and may catch a move or a shutdown half-way. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status, Transition } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { runAfter, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
@@ -53,12 +54,13 @@ test('programs that run on both ends of a move are misplaced', () => {
   ]);
 });
 
-test('programs that a shutdown has stopped are critical only if the move away takes 10 s', () => {
+test('programs that a shutdown has stopped are critical only if the move away takes 30 s', () => {
   const nodes = { ct100: { host: machine('stopped', { leaving: 'waits' }) } };
   assert.deepEqual(criticalIn({ nodes }), []);
   assert.match(findingOf('UnitsNotRunning', { nodes })?.message ?? '', /shutting down/);
-  const status = { findings: reportOf({ nodes }).findings, ...condition('UnitsPlaced', 'False', 10) };
-  assert.deepEqual(criticalIn({ nodes, status }), ['UnitsNotRunning']);
+  const after = (seconds: number) =>
+    criticalIn({ nodes, status: { outage: { startTime: ago(seconds), cause: 'NodeStopping' } as Outage } });
+  assert.deepEqual([after(29), after(30)], [[], ['ProgramsDown']]);
 });
 
 test('the programs of a standby that shuts down are not called loading', () => {

@@ -154,6 +154,10 @@ test('programs that a switchover has stopped are no fault, even if their stop ti
   assert.equal(stopped('failed', 1, 1), 'info', 'an exit counts as a crash until the stop is confirmed');
 });
 
+test('a released program is no fault, even if the stop for its hold has left the unit failed', () => {
+  assert.equal(severityOf('UnitsNotRunning', { nodes: { ct100: { host: machine('failed') } } }), 'info');
+});
+
 test('a switchover that keeps the programs down for 30 s is critical, and so is one after their crash', () => {
   const criticalAfter = (seconds: number, cause: string) =>
     findingsOf({
