@@ -9,10 +9,12 @@
 #   is_stopped    ExecStop= or ExecStopPost= stops it
 #   is_restarted  a start command stops it first
 # The commands that leave a container running are numbered up to `launches`. launched[N, c] exists for each of their
-# containers, and is 1 if that command ties it.
+# containers, and is 1 if that command ties it. A command that cannot be read names every container, and sets
+# has_unread_launch.
 
 function match_named(is_compose, verb, at,    c) {
-  is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_detached(verb, at))
+  is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_wrapper(verb) || is_detached(verb, at))
+  has_match = 0
   launches += is_launch
   if (source != "client" && phase != "#Pre" && verb ~ /^(run|create|up|start|attach)$/) ends_with_launch = is_launch
   if (script_path != "" && verb ~ /^(run|create|up|start)$/) is_start_script[script_path] = 1
@@ -22,6 +24,22 @@ function match_named(is_compose, verb, at,    c) {
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
   }
+  if (!is_launch || !is_unread(is_compose, verb, at)) return
+  has_unread_launch = 1
+  for (c = 1; c <= count; c++) if (!is_compose || service[c] != "") may_start(c, 0)
+}
+# True for a shell function's call that passes the function's arguments on.
+function is_wrapper(verb) { return verb == "" && words(first, last) ~ /[$][{]?[@*]/ }
+# True if a variable with an unknown value selects the containers.
+function is_unread(is_compose, verb, at,    c) {
+  if (verb == "") return 1
+  if (is_compose) return !has_match && words(first, at) ~ /[$]/
+  if (verb != "start") return !has_match && option(at + 1, "--name", "--name") ~ /[$]/
+  while (++at <= last) {
+    for (c = 1; c <= count && !stands_for(word[at], c); c++);
+    if (word[at] ~ /[$]/ && c > count) return 1
+  }
+  return 0
 }
 # A throwaway container has no restart policy, and a -d after its image would be an option of its own command.
 function is_detached(verb, at,    line) {
@@ -30,6 +48,7 @@ function is_detached(verb, at,    line) {
   return verb ~ /^(run|up)$/ && line ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait) /
 }
 function may_start(c, is_certain) {
+  has_match = 1
   if (is_certain) is_tied[c] = 1
   else is_named[c] = 1
   if (source != "client" && phase != "#Pre") is_past_pre[c] = 1

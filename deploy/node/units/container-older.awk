@@ -11,7 +11,7 @@ function own_older_containers(    c, n, is_certain) {
   is_certain = has_no_process && is_one_program() && !has_other_program()
   for (c = 1; c <= count; c++) {
     if (!is_candidate_program(c)) continue
-    if (is_certain && is_past_pre[c]) owned[id[c]] = 1
+    if (is_certain && is_past_pre[c] && (!has_unread_launch || is_early(started[c]))) owned[id[c]] = 1
     else is_unclear[c] = has_no_process || id[c] in was_unclear
   }
 }

@@ -12,6 +12,7 @@
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #unit BEGAN FOLDER                  followed by the output of unit_text (containers.sh)
 #   #oneshot, #no-process               the unit has that type, or is active without a process
+#   #variable NAME=VALUE                a variable of its Environment=
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
 # BEGAN is an uptime in hundredths of a second, the variable `boot` is the time of the boot, and `uptime` the seconds
 # since. `state` is that of track_containers, and `main_began` is the BEGAN of the unit's main process.
@@ -44,6 +45,7 @@ $1 == "#found" { found_at[$2] = $3; next }
 $1 == "#first-check" { is_first_check = 1; next }
 $0 == "#oneshot" { is_oneshot = 1; next }
 $0 == "#no-process" { has_no_process = 1; next }
+$1 == "#variable" { note_assignments("start", $2); note_assignments("stop", $2); next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
@@ -60,11 +62,16 @@ NF > 0 {
   sub(/^[{] path=[^;]*; argv\[\]=/, "")
   lines[++line_count] = $0; sources[line_count] = source; phases[line_count] = phase
   scripts[line_count] = script; script_paths[line_count] = script_path
-  if (phase == "#Stop") stop_text = stop_text " " plain($0)
-  else text = text " " plain($0)
+  scopes[line_count] = phase == "#Stop" ? "stop" : "start"
+  note_assignments(scopes[line_count], $0)
 }
 
 END {
+  for (l = 1; l <= line_count; l++) {
+    lines[l] = expanded(scopes[l], lines[l], 4)
+    if (scopes[l] == "stop") stop_text = stop_text " " plain(lines[l])
+    else text = text " " plain(lines[l])
+  }
   gsub(/[=:]-?/, " & ", text); gsub(/[=:]-?/, " & ", stop_text)
   began = unit_began; project = ""; folder = unit_folder
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
@@ -178,7 +185,7 @@ function read_call(program,    at, is_compose, verb, c) {
     return
   }
   if (task == "first_call") {
-    if (verb !~ /^(run|create|up|start|attach|exec)$/ || has_printed++) return
+    if ((verb !~ /^(run|create|up|start|attach|exec)$/ && !is_wrapper(verb)) || has_printed++) return
     sub(/-.*/, "", program)
     print program, words(first, at)
     return
@@ -206,7 +213,7 @@ function option(at, short, long) {
 # True if an argument is the container's name or ID. Of `exec`, the rest is the command, so only the first name counts.
 function names(at, c, only_first,    other) {
   for (; at <= last; at++) {
-    if (is_name(word[at], c) || (source != "client" && word[at] ~ /[$]/ && has_word(text, "= " name[c]))) return 1
+    if (stands_for(word[at], c)) return 1
     for (other = 1; only_first && other <= count; other++) if (is_name(word[at], other)) return 0
   }
   return 0
@@ -266,7 +273,7 @@ function match_new(at,    wanted, c, best) {
   if (source == "client") has_client[best] = 1
 }
 function is_made_by(at, c, wanted,    rest) {
-  if (wanted != "" && has_word(text, "= " name[c])) return 1
+  if (stands_for(wanted, c)) return 1
   for (; at <= last; at++) {
     if (word[at - 1] ~ /^(-e|--env|-v|--volume)$/) {
       if (word[at] ~ /^[A-Za-z0-9_]+=[^$]*$|^\/[^$:]*:[^$]*$/ && !has_setting(c, word[at])) return 0

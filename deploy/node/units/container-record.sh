@@ -20,6 +20,7 @@
 
 container_owner() {
   cat "$parts/units/container-redis.awk"
+  cat "$parts/units/container-variables.awk"
   cat "$parts/units/container-named.awk"
   cat "$parts/units/container-older.awk"
   cat "$parts/units/container-stopped.awk"

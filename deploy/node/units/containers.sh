@@ -86,6 +86,7 @@ read_commands() { # UNIT
 $shown
 END
   [ "$active $main_pid" != 'active 0' ] || has_own_process "$id" || traits="$traits#no-process$line_end"
+  for line in $variables; do traits="$traits#variable $line$line_end"; done
   text=$traits$(unit_text "$folder" "$main" "$pre" "$post" "$stop")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")

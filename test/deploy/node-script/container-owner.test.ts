@@ -88,6 +88,7 @@ const withoutProcess = (...lines: string[]): string => `#no-process\n${script(..
 
 const onStop = (command: string): string =>
   `\n#Stop\n{ path=/usr/bin/docker ; argv[]=${command} ; ignore_errors=no }`;
+const olderB = { ...b, since: -500 };
 const bothOlder = [older, { ...b, since: -500 }];
 const olderInProject = { ...older, folder: '/opt/bot' };
 
@@ -257,6 +258,60 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older],
     'a',
   ],
+  'a name that is put together from variables, and a database': [
+    withoutProcess(
+      'docker start "$DB"',
+      'docker start "$NAME"',
+      'APP=a',
+      `NAME="\${APP}-app" # the bot`,
+      'DB=b',
+    ) + onStop(`export APP=a; NAME=$APP-app\ndocker stop -t 5 "\${NAME}"`),
+    [{ ...older, name: 'a-app' }, olderB],
+    'a-app',
+  ],
+  'the database of such a program, which has stopped': [
+    withoutProcess('docker start "$DB"', 'docker start "$NAME"', 'APP=a', `NAME="\${APP}-app"`, 'DB=b'),
+    [olderB],
+    'b?',
+  ],
+  'Compose in a variable, and a database': [
+    withoutProcess('DC="docker compose -f /opt/bot/compose.yaml"', 'docker start b', '$DC up -d') +
+      onStop(`DC=(docker compose -f /opt/bot/compose.yaml)\n"\${DC[@]}" stop`),
+    [olderInProject, olderB],
+    'a',
+  ],
+  "a name in the unit's environment": [
+    `#variable NAME=a\n${main(`/usr/bin/docker start \${NAME}`)}`,
+    bothOlder,
+    'a',
+  ],
+  'a name that depends on a condition, and no process': [
+    withoutProcess('NAME=$APP-1', '[ -e /x ] && NAME=$APP-2', 'docker start $NAME'),
+    bothOlder,
+    'a? b?',
+  ],
+  'a name from an unread file, and no process': [
+    withoutProcess('. /etc/bot.conf', 'DB=b', 'docker start $DB', 'docker start "$NAME"'),
+    bothOlder,
+    'a? b?',
+  ],
+  'a name from an unread file, and only a database': [withoutProcess('docker start "$NAME"'), [olderB], 'b?'],
+  'a name from an unread file, which the stop writes out': [
+    withoutProcess('docker start "$NAME"') + onStop('docker stop a'),
+    bothOlder,
+    'a',
+  ],
+  'a name from an unread file, and a container that began with the unit': [
+    `#independent b\n${withoutProcess('docker start "$NAME"')}`,
+    [a, olderB],
+    'a',
+  ],
+  'a name from an unread file, and a process': [script('docker start "$NAME"', 'exec bot'), [a, olderB], ''],
+  'Compose in a shell function, and no process': [
+    withoutProcess('dc() { docker compose -f "$FILE" "$@"; }', 'dc up -d'),
+    [olderInProject, olderB],
+    'a?',
+  ],
   'a removal that stops the services': [
     script('docker compose up -d a', 'exec bot') + onStop('docker compose rm -sf'),
     [olderInProject],
@@ -394,7 +449,7 @@ const stoppedCases: Readonly<Record<string, readonly [string, readonly Container
   ],
   'a container that ExecStop= stops': [script('docker start a b') + onStop('docker stop b'), [a, b], 'a? b'],
   'a program that once ran by hand': [`#independent a\n#had a\n${script(startOrCreate('a'))}`, [a], 'a'],
-  'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'a? b'],
+  'a name in a variable': [script('DB=a', 'N=b', 'docker run -d --name "$N" other'), [a, b], 'b'],
   'a script that only starts it': [script('docker start a', 'docker logs a', 'exec bot'), [a, b], 'a?'],
   'a script that follows it': [script('docker start a b', 'docker logs -f b'), [a, b], 'a? b'],
   'a script that attaches': [script('docker start -a a'), [a], 'a'],
@@ -468,7 +523,7 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const files = ['redis', 'named', 'older', 'stopped', 'owner'].map((part) =>
+    const files = ['redis', 'variables', 'named', 'older', 'stopped', 'owner'].map((part) =>
       join(repository, `deploy/node/units/container-${part}.awk`),
     );
     const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];

@@ -1,0 +1,35 @@
+# Puts the values of a unit's variables into its commands. It runs together with container-owner.awk.
+#
+# The start commands and the stop commands each have their own variables, in the SCOPE "start" or "stop". A variable
+# that gets two different values, or the output of a command, stays as it is written.
+
+function note_assignments(scope, line,    part, n, variable, value) {
+  for (n = split(line, part, /[;&|]+/); n > 0; n--) {
+    value = part[n]
+    sub(/^[ \t]*([^ ()=]+[)][ \t]*)?((then|else|do|export|readonly|local|declare|-[a-z]|[{])[ \t]+)*/, "", value)
+    if (!match(value, /^[A-Za-z_][A-Za-z0-9_]*=/)) continue
+    variable = substr(value, 1, RLENGTH - 1); value = substr(value, RLENGTH + 1)
+    sub(/[ \t]+(#.*)?$/, "", value)
+    if (value ~ /`|[$][(]/) is_opaque[scope, variable] = 1
+    else if (value ~ /^("[^"]*"|'[^']*'|[(][^()]*[)])$/) assign(scope, variable, substr(value, 2, length(value) - 2))
+    else if (value ~ /^[^ \t"']*$/) assign(scope, variable, value)
+    else is_opaque[scope, variable] = 1
+  }
+}
+function assign(scope, variable, value) {
+  if ((scope, variable) in values && values[scope, variable] != value) is_opaque[scope, variable] = 1
+  values[scope, variable] = value
+}
+
+# DEPTH limits how often a value's own variables are replaced, since one may refer to itself.
+function expanded(scope, line, depth,    result, reference, variable) {
+  while (depth > 0 && match(line, /[$]([A-Za-z_][A-Za-z0-9_]*|[{][A-Za-z_][A-Za-z0-9_]*(\[[@*]\])?[}])/)) {
+    result = result substr(line, 1, RSTART - 1)
+    variable = reference = substr(line, RSTART, RLENGTH)
+    line = substr(line, RSTART + RLENGTH)
+    gsub(/[^A-Za-z0-9_]/, "", variable)
+    if ((scope, variable) in values && !((scope, variable) in is_opaque)) reference = expanded(scope, values[scope, variable], depth - 1)
+    result = result reference
+  }
+  return result line
+}
