@@ -15,7 +15,7 @@
 function match_named(is_compose, verb, at,    c) {
   is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_wrapper(verb) || is_detached(verb, at))
   has_match = 0
-  launches += is_launch
+  launches += is_launch && !is_retry
   if (source != "client" && phase != "#Pre" && verb ~ /^(run|create|up|start|attach)$/) ends_with_launch = is_launch
   if (script_path != "" && verb ~ /^(run|create|up|start)$/) is_start_script[script_path] = 1
   for (c = 1; c <= count; c++) {
@@ -24,12 +24,12 @@ function match_named(is_compose, verb, at,    c) {
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
   }
-  if (!is_launch || !is_unread(is_compose, verb, at)) return
+  if (!is_launch || is_retry || !is_unread(is_compose, verb, at)) return
   has_unread_launch = 1
   for (c = 1; c <= count; c++) if (!is_compose || service[c] != "") may_start(c, 0)
 }
-# True for a shell function's call that passes the function's arguments on.
-function is_wrapper(verb) { return verb == "" && words(first, last) ~ /[$][{]?[@*]/ }
+# True for a call that passes a shell function's arguments on. A script with an engine's name is read as that engine.
+function is_wrapper(verb) { return verb == "" && script !~ engine_names && words(first, last) ~ /[$][{]?[@*]/ }
 # True if a variable with an unknown value selects the containers.
 function is_unread(is_compose, verb, at,    c) {
   if (verb == "") return 1
@@ -96,6 +96,7 @@ function match_stop(is_compose, verb, at,    c, start_text) {
   text = start_text
 }
 function stops(is_compose, verb, at, c) {
+  if (verb == "kill" && option(at + 1, "-s", "--signal") !~ /^((SIG)?(KILL|TERM|INT|QUIT)|9|15|2|3)?$/) return 0
   if (!is_compose) return verb ~ /^(stop|kill|rm)$/ && has_argument(at, c)
   if (verb == "rm" ? words(at, last) !~ / (-[a-z]*s[a-z]*|--stop)( |$)/ : verb !~ /^(stop|kill|down)$/) return 0
   return is_service_of_call(verb, at, c) && is_project_certain(c)

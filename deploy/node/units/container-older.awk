@@ -6,14 +6,27 @@ function own_older_containers(    c, n, is_certain) {
   for (c = 1; c <= count; c++) if (is_stopped[c] && is_candidate_program(c)) owned[id[c]] = 1
   for (n = 1; has_no_process && n <= launches; n++)
     if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
+  if (has_no_process && has_unread_launch && !is_program_known()) own_newcomer()
   if (is_program_known()) return
   # An active unit without a process has its program in a container.
   is_certain = has_no_process && is_one_program() && !has_other_program()
   for (c = 1; c <= count; c++) {
     if (!is_candidate_program(c)) continue
-    if (is_certain && is_past_pre[c] && (!has_unread_launch || is_early(started[c]))) owned[id[c]] = 1
+    if (is_certain && is_past_pre[c]) owned[id[c]] = 1
     else is_unclear[c] = has_no_process || id[c] in was_unclear
   }
+}
+# Takes the container, or the Compose project, that alone has begun with the unit. At a boot, the engine starts the others
+# just before the unit, so nothing else may have begun in the minute before.
+function own_newcomer(    c, key, newcomer) {
+  for (c = 1; c <= count; c++) {
+    if (!is_candidate_program(c) || started[c] < unit_began - 60 || started[c] >= window_end) continue
+    key = projects[c] != "" ? projects[c] : id[c]
+    if (!is_early(started[c]) || (newcomer != "" && key != newcomer)) return
+    newcomer = key
+  }
+  for (c = 1; c <= count; c++)
+    if (newcomer != "" && is_candidate_program(c) && is_early(started[c])) owned[id[c]] = 1
 }
 function is_candidate_program(c) {
   if (pid[c] == 0 || !(is_tied[c] || is_named[c]) || id[c] in is_elsewhere || id[c] in taken) return 0
@@ -40,9 +53,9 @@ function is_one_program(    n, c, candidate_count, tied_count) {
   }
   return candidate_count == 1
 }
-# True if the unit goes on to run something else, or one of its commands starts none of the containers that run without it.
+# True if the unit may go on to run something else, or one of its commands starts none of the containers that run without it.
 function has_other_program(    n, c, is_running) {
-  if (!ends_with_launch) return 1
+  if (!ends_with_launch || has_unread_launch) return 1
   for (n = 1; n <= launches; n++) {
     is_running = 0
     for (c = 1; c <= count; c++) if ((n, c) in launched && pid[c] != 0 && !is_own(c)) is_running = 1

@@ -29,6 +29,7 @@ BEGIN {
   slack = 2
   # A script's command is matched only with what has begun this soon after the unit, or after a download.
   start_window = 300
+  engine_names = "^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$"
   compose_values = "^(-f|--file|-p|--project-name|--project-directory|--env-file|--profile|--progress|--ansi|--parallel)$"
   engine_values = "^(-H|--host|-c|--context|--config|-l|--log-level|--url|--connection|--root|--runroot|-n|--namespace)$"
   up_values = "^(--exit-code-from|--scale|--attach|--no-attach)$"
@@ -68,7 +69,7 @@ NF > 0 {
 
 END {
   for (l = 1; l <= line_count; l++) {
-    lines[l] = expanded(scopes[l], lines[l], 4)
+    written[l] = lines[l]; lines[l] = expanded(scopes[l], lines[l], 4)
     if (scopes[l] == "stop") stop_text = stop_text " " plain(lines[l])
     else text = text " " plain(lines[l])
   }
@@ -77,7 +78,12 @@ END {
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) {
     source = sources[l]; phase = phases[l]; script = scripts[l]; script_path = script_paths[l]
+    has_match = 0
     read_line(lines[l])
+    # A file that was not read may have given a variable another value.
+    is_retry = !has_match && written[l] != lines[l]
+    if (is_retry) read_line(written[l])
+    is_retry = 0
   }
   find_candidates()
   for (c = 1; c <= count; c++) if (is_followed[c] && is_started[c]) owned[id[c]] = 1
@@ -162,8 +168,8 @@ function read_line(line,    total, at, program) {
   total = split(plain(line), word, " ")
   for (at = 1; at <= total; at++) {
     program = tolower(word[at])
-    sub(/.*\//, "", program); gsub(/[${}]/, "", program)
-    if (program !~ /^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$/) continue
+    sub(/.*(\/|:[-=])/, "", program); gsub(/[${}]/, "", program)
+    if (program !~ engine_names) continue
     # A script may be written into the unit, as with `sh -c`.
     if (source == "main" && at > 1) source = "script"
     for (last = first = at + 1; last <= total && (source == "client" || word[last] != ";"); last++);
@@ -180,6 +186,7 @@ function read_call(program,    at, is_compose, verb, c) {
     else if (word[at] !~ /^(-|container$|[$])/) break
   }
   verb = at <= last ? word[at] : ""
+  if (is_retry && verb !~ /^(run|create)$/) return
   if (phase == "#Stop" && source != "client") {
     match_stop(is_compose, verb, at)
     return
@@ -213,7 +220,7 @@ function option(at, short, long) {
 # True if an argument is the container's name or ID. Of `exec`, the rest is the command, so only the first name counts.
 function names(at, c, only_first,    other) {
   for (; at <= last; at++) {
-    if (stands_for(word[at], c)) return 1
+    if (is_name(word[at], c) || (source != "client" && word[at] ~ /[$]/ && has_word(text, "= " name[c]))) return 1
     for (other = 1; only_first && other <= count; other++) if (is_name(word[at], other)) return 0
   }
   return 0

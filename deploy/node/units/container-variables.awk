@@ -7,10 +7,10 @@ function note_assignments(scope, line,    part, n, variable, value) {
   for (n = split(line, part, /[;&|]+/); n > 0; n--) {
     value = part[n]
     sub(/^[ \t]*([^ ()=]+[)][ \t]*)?((then|else|do|export|readonly|local|declare|-[a-z]|[{])[ \t]+)*/, "", value)
-    if (!match(value, /^[A-Za-z_][A-Za-z0-9_]*=/)) continue
+    if (!match(value, /^[A-Za-z_][A-Za-z0-9_]*[+]?=/)) continue
     variable = substr(value, 1, RLENGTH - 1); value = substr(value, RLENGTH + 1)
     sub(/[ \t]+(#.*)?$/, "", value)
-    if (value ~ /`|[$][(]/) is_opaque[scope, variable] = 1
+    if (sub(/[+]$/, "", variable) || value ~ /`|[$][(]/) is_opaque[scope, variable] = 1
     else if (value ~ /^("[^"]*"|'[^']*'|[(][^()]*[)])$/) assign(scope, variable, substr(value, 2, length(value) - 2))
     else if (value ~ /^[^ \t"']*$/) assign(scope, variable, value)
     else is_opaque[scope, variable] = 1

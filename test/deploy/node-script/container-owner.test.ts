@@ -312,6 +312,58 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [olderInProject, olderB],
     'a?',
   ],
+  'an unread name, and a signal to another service at the stop': [
+    script('docker start "$DB"', 'exec bot') + onStop('docker kill -s HUP b'),
+    bothOlder,
+    '',
+  ],
+  'a script that stands in for the engine': [
+    `${withoutProcess('docker start a')}\n#script docker\nexec /usr/bin/podman "$@"`,
+    bothOlder,
+    'a',
+  ],
+  'an engine in a variable with a default': [
+    script(`DOCKER="\${DOCKER:-docker}"`, '$DOCKER run -d --name a bot'),
+    [a],
+    'a',
+  ],
+  'a name that an unread file overrides': [
+    script('DB=b', 'NAME=other', '. /etc/default/bot', 'docker run -d --name "$NAME" bot'),
+    [a, olderB],
+    'a',
+  ],
+  'arguments that are added to': [
+    script('ARGS=(--x)', 'ARGS+=(--y)', `docker run -d bot "\${ARGS[@]}"`),
+    [{ ...a, command: ['--x', '--y'] }],
+    'a',
+  ],
+  'a name in the argument of a function': [
+    script('NAME=a', 'ensure() { docker start "$1"; }', 'ensure "$NAME"', 'exec monitor'),
+    [a, olderB],
+    'a',
+  ],
+  'an unread name, and one container that began with the unit': [
+    withoutProcess('docker start "$NAME"'),
+    [a, olderB],
+    'a',
+  ],
+  'an unread file, and one project that began with the unit': [
+    withoutProcess('docker compose -f "$FILE" up -d'),
+    [
+      { ...a, folder: '/srv/x' },
+      { ...b, folder: '/srv/x' },
+      { name: 'c', since: -500, folder: '/opt/other' },
+    ],
+    'a b',
+  ],
+  'an unread name, and containers that the engine started at the boot': [
+    withoutProcess('docker start "$NAME"'),
+    [
+      { ...a, since: -5 },
+      { ...b, since: -1 },
+    ],
+    'a? b?',
+  ],
   'a removal that stops the services': [
     script('docker compose up -d a', 'exec bot') + onStop('docker compose rm -sf'),
     [olderInProject],
