@@ -10,6 +10,7 @@
 #   #first-check                        nothing is known yet of which those are
 #   #found ID BEGAN                     a container that ran already when the unit began at BEGAN
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
+#   #ended BEGAN                        the last run whose stop is proven
 #   #unit BEGAN FOLDER                  followed by the output of unit_text (containers.sh)
 #   #oneshot, #no-process               the unit has that type, or is active without a process
 #   #variable NAME=VALUE                a variable of its Environment=
@@ -45,7 +46,8 @@ $1 == "#independent" { independent[$2] = 1; next }
 $1 == "#found" { found_at[$2] = $3; next }
 $1 == "#first-check" { is_first_check = 1; next }
 $0 == "#oneshot" { is_oneshot = 1; next }
-$0 == "#no-process" { has_no_process = 1; next }
+$1 == "#ended" { ended_run = $2; next }
+$0 == "#no-process" { has_no_process = ended_run == "" || run_id != ended_run; next }
 $1 == "#variable" { note_assignments("start", $2); note_assignments("stop", $2); next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }

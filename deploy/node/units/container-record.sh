@@ -9,7 +9,7 @@
 #   declared    the unit's own commands and scripts
 #   asked       the commands whose containers are known
 #   containers  a line "ID PID NAME [DOUBT [EXEC_IDS]]" for each of its running containers
-#   history     the lines "#had" and "#download" for container-owner.awk
+#   history     the lines "#had", "#download" and "#ended" for container-owner.awk
 #   redis       the lines "#group-redis" for container-redis.awk
 #   found       the lines "#found" for container-owner.awk
 #   programs    the IDs of the containers that its main process runs
@@ -112,8 +112,13 @@ track_containers() { # STATE [MAINPID]
     { printf '%s\n' "$commands" && cat "$record/declared"; } 2>/dev/null >"$record/asked"
   fi
   rm -f "$record/pending" "$record/taken"
-  [ -n "$found" ] || [ "$1" != down ] || rm -f "$record/open" "$record/history"
+  [ -n "$found" ] || [ "$1" != down ] || close_record
   note_doubt "$(printf '%s\n' "$found" | awk 'NF > 3 { print $4, $3; exit }')"
+}
+# A question from before the stop may still open the record again, for the run that has ended.
+close_record() {
+  sed -n 's/^#unit /#ended /p' "$record/declared" >"$record/history" 2>/dev/null
+  rm -f "$record/open"
 }
 # Prints the output of container-owner.awk, and changes nothing. The STATE "stopped" selects that task.
 match_containers() { # LISTED COMMANDS STATE [MAINPID]
@@ -136,7 +141,7 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
 note_history() { # FOUND COMMANDS UPTIME
   { cat "$record/history"; printf '%s\n' "$1" "$2"; } 2>/dev/null | awk -v now="$3" '
     $1 == "#had" { line[$2] = $0; names++ }
-    $1 == "#download" { line[$1] = $0 }
+    $1 == "#download" || $1 == "#ended" { line[$1] = $0 }
     $1 == "#client" && / (pull|build|run|up)( |$)/ { line["#download"] = "#download " $2 " " now }
     /^[0-9a-f]/ && $4 != "shared" && $4 != "unclear" && names < 100 { line[$3] = "#had " $3 }
     END { for (key in line) print line[key] }' >"$record/history.new" && mv -f "$record/history.new" "$record/history"

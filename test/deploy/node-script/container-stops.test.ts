@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod } from 'node:fs/promises';
+import { chmod, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { promisify } from 'node:util';
@@ -225,6 +225,22 @@ onShells("a unit's containers", (stage) => {
   });
 
   const startsTwo = '/bin/sh -c docker start bot; docker start database';
+
+  it('a question that was under way during a proven stop puts no database in doubt', async () => {
+    await define(startsTwo, { MainPID: '0' });
+    await rm(join(stage().root, 'container'));
+    await untilRecorded('asked');
+    assert.equal(await stop(), 'done');
+    await stage().put(`state/units/${bot}/InactiveExitTimestampMonotonic`, '0\n');
+    await stage().put('root/container', `${listed}\n`);
+    await stage().put(`root/run/understudy/${group}/containers/${bot}/open`, 'again');
+    await stage().uptime(1100);
+    await until(
+      'it is answered',
+      async () => (await probe()) && ((await record('doubt')) || !(await record('open'))),
+    );
+    assert.equal(await record('doubt'), undefined);
+  });
 
   it('a stop has no proof beside a container that may be the program or a database, and leaves that alone', async () => {
     await define(startsTwo, { MainPID: '0' });
