@@ -1,0 +1,99 @@
+/** Programs whose scripts name their containers by variables, beside a database that they all start. Needs root. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before, test } from 'node:test';
+import { until } from '../../support/redis/until.ts';
+import { importBot, installEngines } from './container-engines.ts';
+import { cacheCompiledCode, prepareController, shell } from './shell.ts';
+import { temporaryLab } from './temporary-lab.ts';
+import { TickLogs } from './tick-logs.ts';
+
+const lab = temporaryLab('variables');
+const [first, second, controller] = ['ct100', 'ct101', 'ct102'];
+const nodes = [first, second];
+const bots = ['joined', 'composed', 'unread'];
+const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
+const understudy = (args: string): Promise<string> => on(controller, `exec 2>&1; understudy ${args}`);
+const logs = new TickLogs(lab, nodes, bots);
+
+const bot = 'while :; do read -r now _ </proc/uptime; echo "$now" >>/log; /bin/sleep 0.3; done';
+const startOrCreate = (variable: string, log: string): string =>
+  `docker start "$${variable}" || docker run -d --restart always --name "$${variable}" --network host -v /var/log/${log}:/log bot`;
+/** Each program's start and stop. The variable of `unread` is in a file that the node does not read. */
+const scripts = {
+  joined: [startOrCreate('NAME', 'joined'), 'docker stop -t 0 "$NAME"'],
+  composed: ['$COMPOSE up -d', '$COMPOSE stop -t 0'],
+  unread: [`. /etc/default/bots\n${startOrCreate('OTHER', 'unread')}`, 'docker stop -t 0 unread-prod'],
+};
+const files = new Map([
+  ['/etc/default/bots', 'OTHER=unread-prod'],
+  ['/opt/vars.sh', 'DB=database\nAPP=joined\nNAME="$APP-app"\nCOMPOSE="docker compose -f /opt/compose.yaml"'],
+  [
+    '/opt/compose.yaml',
+    'services:\n  bot: {image: bot, network_mode: host, restart: always, volumes: [/var/log/composed:/log]}',
+  ],
+]);
+for (const [name, [start, stop]] of Object.entries(scripts)) {
+  files.set(`/opt/start-${name}.sh`, `. /opt/vars.sh\ndocker start "$DB"\n${start}`);
+  files.set(`/opt/stop-${name}.sh`, `. /opt/vars.sh\n${stop}`);
+  files.set(
+    `/etc/systemd/system/${name}.service`,
+    `[Unit]\nAfter=docker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes
+ExecStart=/bin/sh /opt/start-${name}.sh\nExecStop=/bin/sh /opt/stop-${name}.sh\n`,
+  );
+}
+
+async function isProtected(): Promise<boolean> {
+  const { status } = JSON.parse(await on(controller, 'cat /var/lib/understudy-controller/bots.status.json'));
+  const isTrue = (type: string): boolean =>
+    status.conditions.some((one: Record<string, string>) => one.type === type && one.status === 'True');
+  return ['Ready', 'FailoverReady'].every(isTrue);
+}
+const untilProtected = () =>
+  until('the group is protected', isProtected, { everyMs: 1_000, timeoutMs: 180_000 });
+
+before(async () => {
+  await lab.up({ nodes: 3 });
+  const prepare = async (node: string): Promise<void> => {
+    await installEngines(lab, node);
+    await importBot(lab, node, bot);
+    for (const [path, text] of files) await on(node, `cat >${path}`, text);
+    await on(
+      node,
+      `cd /var/log; touch ${bots.join(' ')}; systemctl daemon-reload; systemctl enable docker
+      docker run -d --name database --restart always --network host bot /bin/sleep infinity`,
+    );
+  };
+  await Promise.all([...nodes.map(prepare), prepareController(lab, controller)]);
+  // The containers are older than their units, as after a boot.
+  await on(first, `for name in ${bots.join(' ')}; do sh /opt/start-$name.sh; done; sleep 4`);
+  await on(first, `systemctl start ${bots.join(' ')}`);
+  await cacheCompiledCode(lab, controller);
+  await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
+  const units = bots.map((name) => `--unit ${name}.service`).join(' ');
+  assert.match(await understudy(`setup ${nodes.join(' ')} --name bots ${units} --yes`), /is protected/);
+});
+afterEach(async () => {
+  await untilProtected();
+  logs.assertNoOverlap();
+  assert.doesNotMatch(await understudy('events'), /may have run on both|may still be running/);
+  const format = '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}';
+  for (const node of nodes)
+    assert.equal(await on(node, `docker inspect -f '${format}' database`), 'true always');
+});
+after(() => lab.clean());
+
+test('the programs leave a node that loses its power, and do not come back when it boots', async () => {
+  await untilProtected();
+  await logs.assertMoves(second, () => lab.kill(first));
+  await lab.boot(first);
+  await on(first, 'systemctl start docker');
+  assert.equal(await on(first, "docker ps --format '{{.Names}}'"), 'database');
+});
+
+for (const [node, what] of [
+  [first, 'a switchover'],
+  [second, 'the switchover back'],
+] as const)
+  test(`the programs follow ${what}, and the database stays`, async () => {
+    await logs.assertMoves(node, () => understudy(`switchover ${node}`));
+  });
