@@ -21,6 +21,8 @@ export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin)
     host: options.membership?.reachedAt(options) ?? host,
     port,
     ...(otherLogin ?? { username, password: password?.reveal() }),
+    // Without a name, it would count as one of the user's programs.
+    connectionName: 'understudy-direct',
     tls: tlsOptions(options),
     commandTimeout: commandMs,
     maxRetriesPerRequest: 1,
