@@ -16,6 +16,7 @@ import { runAfter } from '../facts/programs/unit-run.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
+import { withoutStopsInDoubt } from '../fencing/uncontained-units.ts';
 import { temporaryValues } from '../plan/settings/earlier-settings.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import { earlierFindings } from './current.ts';
@@ -51,7 +52,7 @@ function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
   if (host.state !== 'answers' || memory.hostAnswers !== true || host.lease?.state === 'expired') return [];
   const wasPlaced = isTrue(group.status, 'UnitsPlaced');
   if (node.name !== group.status.currentPrimary)
-    return wasPlaced ? startedUnits(node).map((name) => ({ kind: 'start', name })) : [];
+    return wasPlaced ? startedUnits(withoutStopsInDoubt(node)).map((name) => ({ kind: 'start', name })) : [];
   return host.units
     .filter((unit) => {
       const { name, state, result } = unit;

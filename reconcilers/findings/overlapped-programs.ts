@@ -34,6 +34,8 @@ interface Overlap {
   readonly units: readonly string[];
   /** About when (ms) both nodes ran them. */
   readonly at: number;
+  /** None of them was seen to run on `node`, whose host only cannot confirm that they have ended. */
+  readonly isDoubt: boolean;
 }
 
 /** Returns the primary's programs that also run on `node`, or all of them if its watchdog stopped them too late. */
@@ -43,7 +45,8 @@ function overlapOf(group: GroupFacts, node: NodeFacts, primary: NodeFacts): Over
   const onNode = stoppedAt === undefined ? startedUnits(node) : onPrimary;
   const units = onPrimary.filter((unit) => onNode.includes(unit));
   if (units.length === 0) return undefined;
-  return { node: node.name, primary: primary.name, units, at: stoppedAt ?? group.now };
+  const isDoubt = stoppedAt === undefined && units.every((unit) => node.stopsInDoubt.includes(unit));
+  return { node: node.name, primary: primary.name, units, at: stoppedAt ?? group.now, isDoubt };
 }
 
 /** When (ms) an old primary's watchdog stopped its programs. Undefined unless that was after they started elsewhere. */
@@ -68,14 +71,16 @@ function isReportedSinceTransition(
   return findings.some((one) => one.subject === node.name && reportedAt(one) + roundingMs > transitionAt);
 }
 
-function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at }: Overlap): Found {
+function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at, isDoubt }: Overlap): Found {
   return worded({
     reason: Reason.ProgramsOverlapped,
     severity: 'warning',
     subject: node,
     until: stampSecond(wall, now + retentionMs),
     fact: `${units.join(', ')} may have run on both ${node} and ${primary} at about ${stampSecond(wall, at)}.`,
-    why: 'Possible causes: a frozen machine resumed, a start by hand, a container that its engine started by a restart policy, or a warm program that ignores its gate.',
+    why: isDoubt
+      ? `No such unit runs on ${node}, but that host cannot confirm that the program's container has ended.`
+      : 'Possible causes: a frozen machine resumed, a start by hand, a container that its engine started by a restart policy, or a warm program that ignores its gate.',
     step: 'Check the logs of all programs on both nodes for work that was done twice.',
   });
 }

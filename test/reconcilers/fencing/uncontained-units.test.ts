@@ -55,3 +55,13 @@ test('a stop that is in doubt on a reachable host holds only its own program aft
   await runLoop(group, 10);
   assert.deepEqual(working('b'), units);
 });
+
+test('a doubt on a standby is reported as a doubt, and not as a start by hand', async () => {
+  const group = await settledGroup(['a', 'b'], 5);
+  const unit = group.world.host('b').units.get(units[0] ?? '');
+  Object.assign(unit ?? {}, { state: 'stopped', gate: undefined, leavesDoubt: true });
+  await runLoop(group, 5);
+  const said = JSON.stringify(group.status);
+  assert.match(said, /that host cannot confirm that the program's container has ended/);
+  assert.doesNotMatch(said, /was started on the standby|a start by hand/);
+});
