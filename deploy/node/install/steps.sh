@@ -153,7 +153,7 @@ remove_group() {
   take_reset
   reload_units
   rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers" "$root/var/lib/understudy/$group/ignored-gates" \
-    "$root/var/lib/understudy/$group/independent-containers"
+    "$root/var/lib/understudy/$group/independent-containers" "$root/var/lib/understudy/$group/unclear-containers"
   [ ! -d "$root/var/lib/understudy/$group" ] || say "kept: /var/lib/understudy/$group (epoch, copies)"
 }
 

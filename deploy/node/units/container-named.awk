@@ -12,9 +12,9 @@
 # containers, and is 1 if that command ties it. A command that cannot be read names every container, and sets
 # has_unread_launch.
 
-function match_named(is_compose, verb, at,    c) {
+function match_named(is_compose, verb, at,    c, matches_before) {
   is_launch = source != "client" && (verb == "start" ? !is_attaching(verb, at) : verb == "create" || is_wrapper(verb) || is_detached(verb, at))
-  has_match = 0
+  matches_before = match_count
   launches += is_launch && !is_retry
   if (source != "client" && phase != "#Pre" && verb ~ /^(run|create|up|start|attach)$/) ends_with_launch = is_launch
   if (script_path != "" && verb ~ /^(run|create|up|start)$/) is_start_script[script_path] = 1
@@ -24,14 +24,14 @@ function match_named(is_compose, verb, at,    c) {
     else if (verb ~ /^(run|create)$/) match_named_creation(verb, at, c)
     else if (names(at + 1, c, 0)) match_name(verb, at, c)
   }
-  if (!is_launch || is_retry || !is_unread(is_compose, verb, at)) return
+  if (!is_launch || is_retry || !is_unread(is_compose, verb, at, match_count > matches_before)) return
   has_unread_launch = 1
   for (c = 1; c <= count; c++) if (!is_compose || service[c] != "") may_start(c, 0)
 }
 # True for a call that passes a shell function's arguments on. A script with an engine's name is read as that engine.
 function is_wrapper(verb) { return verb == "" && script !~ engine_names && words(first, last) ~ /[$][{]?[@*]/ }
 # True if a variable with an unknown value selects the containers.
-function is_unread(is_compose, verb, at,    c) {
+function is_unread(is_compose, verb, at, has_match,    c) {
   if (verb == "") return 1
   if (is_compose) return !has_match && words(first, at) ~ /[$]/
   if (verb != "start") return !has_match && option(at + 1, "--name", "--name") ~ /[$]/
@@ -48,7 +48,7 @@ function is_detached(verb, at,    line) {
   return verb ~ /^(run|up)$/ && line ~ / (-[a-z]*d[a-z]*|--detach(=true)?|--wait) /
 }
 function may_start(c, is_certain) {
-  has_match = 1
+  match_count++
   if (is_certain) is_tied[c] = 1
   else is_named[c] = 1
   if (source != "client" && phase != "#Pre") is_past_pre[c] = 1

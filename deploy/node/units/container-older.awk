@@ -16,17 +16,17 @@ function own_older_containers(    c, n, is_certain) {
     else is_unclear[c] = has_no_process || id[c] in was_unclear
   }
 }
-# Takes the container, or the Compose project, that alone has begun with the unit. At a boot, the engine starts the others
-# just before the unit, so nothing else may have begun in the minute before.
-function own_newcomer(    c, key, newcomer) {
+# Takes the container, or the Compose project, that alone has begun while the unit's commands ran. At a boot, the engine
+# starts the others just before the unit, so nothing else may have begun in the minute before.
+function own_newcomer(    c, key, newcomer, newcomers) {
   for (c = 1; c <= count; c++) {
-    if (!is_candidate_program(c) || started[c] < unit_began - 60 || started[c] >= window_end) continue
+    if (!is_candidate_program(c) || started[c] < unit_began - 60 || started[c] > commands_ended + slack) continue
     key = projects[c] != "" ? projects[c] : id[c]
-    if (!is_early(started[c]) || (newcomer != "" && key != newcomer)) return
+    if (!is_since(started[c], unit_began) || (newcomer != "" && key != newcomer)) return
     newcomer = key
+    newcomers[c] = 1
   }
-  for (c = 1; c <= count; c++)
-    if (newcomer != "" && is_candidate_program(c) && is_early(started[c])) owned[id[c]] = 1
+  for (c in newcomers) owned[id[c]] = 1
 }
 function is_candidate_program(c) {
   if (pid[c] == 0 || !(is_tied[c] || is_named[c]) || id[c] in is_elsewhere || id[c] in taken) return 0

@@ -5,6 +5,7 @@
 #   #own LINE, #taken LINE              a recorded container of this unit, or of another
 #   #elsewhere ID                       a container whose process is not on this machine
 #   ...                                 the lines of container-redis.awk
+#   #unclear NAME ID                    a container that may be its program (unclear-containers.sh)
 #   #had NAME                           a container that the unit has had since it was last down
 #   #independent NAME                   one that has run without the unit (container-stopped.awk)
 #   #first-check                        nothing is known yet of which those are
@@ -12,11 +13,12 @@
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
 #   #ended BEGAN                        the last run whose stop is proven
 #   #unit BEGAN FOLDER                  followed by the output of unit_text (containers.sh)
-#   #oneshot, #no-process               the unit has that type, or is active without a process
-#   #variable NAME=VALUE                a variable of its Environment=
+#   #oneshot                            the unit has that type
+#   #no-process ENDED                   it is active without a process, since its commands ended at the uptime ENDED
+#   #variable NAME=VALUE                a variable of its Environment= or EnvironmentFile=
 #   #client BEGAN PROJECT FOLDER WORD...   a process of the unit
-# BEGAN is an uptime in hundredths of a second, the variable `boot` is the time of the boot, and `uptime` the seconds
-# since. `state` is that of track_containers, and `main_began` is the BEGAN of the unit's main process.
+# BEGAN and ENDED are uptimes in hundredths of a second, the variable `boot` is the time of the boot, and `uptime` the
+# seconds since. `state` is that of track_containers, and `main_began` is the BEGAN of the unit's main process.
 #
 # Prints "ID PID NAME POLICY" for each container of the unit. If the unit only runs a command in it, the IDs of its
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
@@ -30,15 +32,12 @@ BEGIN {
   slack = 2
   # A script's command is matched only with what has begun this soon after the unit, or after a download.
   start_window = 300
-  engine_names = "^((docker|podman)(-compose|-remote)?|nerdctl|conmon)$"
-  compose_values = "^(-f|--file|-p|--project-name|--project-directory|--env-file|--profile|--progress|--ansi|--parallel)$"
-  engine_values = "^(-H|--host|-c|--context|--config|-l|--log-level|--url|--connection|--root|--runroot|-n|--namespace)$"
   up_values = "^(--exit-code-from|--scale|--attach|--no-attach)$"
 }
 
 $1 == "#container" { read_container(substr($0, 12)); next }
-$1 == "#own" && $5 == "unclear" { was_unclear[$2] = 1; next }
-$1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else recorded[$2] = 1; next }
+$1 == "#unclear" { was_unclear[$3] = 1; next }
+$1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else if ($5 != "unclear") recorded[$2] = 1; next }
 $1 == "#taken" { if (NF < 6 && $5 != "unclear") taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
 $1 == "#had" { had[$2] = 1; next }
@@ -47,8 +46,8 @@ $1 == "#found" { found_at[$2] = $3; next }
 $1 == "#first-check" { is_first_check = 1; next }
 $0 == "#oneshot" { is_oneshot = 1; next }
 $1 == "#ended" { ended_run = $2; next }
-$0 == "#no-process" { has_no_process = ended_run == "" || run_id != ended_run; next }
-$1 == "#variable" { note_assignments("start", $2); note_assignments("stop", $2); next }
+$1 == "#no-process" { has_no_process = ended_run == "" || run_id != ended_run; commands_ended = boot + $2 / 100; next }
+$1 == "#variable" { note_unit_variable(substr($0, 11)); next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
@@ -80,10 +79,10 @@ END {
   window_end = (is_since(download_began, began) && download_began < began + start_window ? download_seen : began) + start_window
   for (l = 1; l <= line_count; l++) {
     source = sources[l]; phase = phases[l]; script = scripts[l]; script_path = script_paths[l]
-    has_match = 0
+    earlier_matches = match_count
     read_line(lines[l])
     # A file that was not read may have given a variable another value.
-    is_retry = !has_match && written[l] != lines[l]
+    is_retry = match_count == earlier_matches && written[l] != lines[l]
     if (is_retry) read_line(written[l])
     is_retry = 0
   }
@@ -142,13 +141,6 @@ function read_container(line,    field, c) {
   gsub(/ /, "?", folders[c])
 }
 
-# Removes the quoting of a shell, of JSON and of other languages, so that all can be compared.
-function plain(line) {
-  gsub(/[]["',\\\t]/, " ", line)
-  gsub(/= +/, "=", line); gsub(/ +/, " ", line); gsub(/^ | $/, "", line)
-  return line
-}
-function has_word(line, word) { return word != "" && index(" " line " ", " " word " ") > 0 }
 function short_image(word) {
   sub(/^(localhost\/|docker.io\/(library\/)?)/, "", word); sub(/:latest$/, "", word)
   return word
@@ -164,61 +156,6 @@ function seconds_of(time,    part, year, month, days, zone) {
   return days * 86400 + part[4] * 3600 + part[5] * 60 + part[6] - zone
 }
 
-# Finds the calls of an engine in the line. Each is in word[first] to word[last].
-function read_line(line,    total, at, program) {
-  if (source != "client") gsub(/[;&|()`]|[0-9]?[<>]/, " ; ", line)
-  total = split(plain(line), word, " ")
-  for (at = 1; at <= total; at++) {
-    program = tolower(word[at])
-    sub(/.*(\/|:[-=])/, "", program); gsub(/[${}]/, "", program)
-    if (program !~ engine_names) continue
-    # A script may be written into the unit, as with `sh -c`.
-    if (source == "main" && at > 1) source = "script"
-    for (last = first = at + 1; last <= total && (source == "client" || word[last] != ";"); last++);
-    at = --last
-    read_call(program)
-  }
-}
-
-function read_call(program,    at, is_compose, verb, c) {
-  is_compose = program ~ /compose/
-  for (at = first; at <= last; at++) {
-    if (word[at] == "compose") is_compose = 1
-    else if (word[at] ~ engine_values || (is_compose && word[at] ~ compose_values)) at++
-    else if (word[at] !~ /^(-|container$|[$])/) break
-  }
-  verb = at <= last ? word[at] : ""
-  if (is_retry && verb !~ /^(run|create)$/) return
-  if (phase == "#Stop" && source != "client") {
-    match_stop(is_compose, verb, at)
-    return
-  }
-  if (task == "first_call") {
-    if ((verb !~ /^(run|create|up|start|attach|exec)$/ && !is_wrapper(verb)) || has_printed++) return
-    sub(/-.*/, "", program)
-    print program, words(first, at)
-    return
-  }
-  match_named(is_compose, verb, at)
-  if (program == "conmon") {
-    for (c = 1; c <= count; c++) if (option(first, "-c", "--cid") == id[c]) own(c)
-  } else if (is_compose) match_compose(verb, at)
-  else if (verb ~ /^(run|create)$/) match_new(at + 1)
-  else for (c = 1; c <= count; c++) if (names(at + 1, c, verb == "exec")) match_existing(verb, at, c)
-}
-
-function words(from, to,    line) {
-  for (line = ""; from <= to; from++) line = line (line == "" ? "" : " ") word[from]
-  return line
-}
-# The first value of an option.
-function option(at, short, long) {
-  for (; at <= last; at++) {
-    if (word[at] == short || word[at] == long) return at < last ? word[at + 1] : ""
-    if (index(word[at], long "=") == 1) return substr(word[at], length(long) + 2)
-  }
-  return ""
-}
 # True if an argument is the container's name or ID. Of `exec`, the rest is the command, so only the first name counts.
 function names(at, c, only_first,    other) {
   for (; at <= last; at++) {

@@ -2,7 +2,8 @@
 # a unit's processes says nothing about it (docs/design/containers.md).
 #
 # The local host runs this file with only cgroups.sh, engine.sh, container-redis.sh, restart-policies.sh,
-# container-restarts.sh, stopped-containers.sh and containers.sh. The caller must have turned off globbing with `set -f`.
+# container-restarts.sh, unclear-containers.sh, stopped-containers.sh and containers.sh. The caller must have turned off
+# globbing with `set -f`.
 #
 # Reads: $root, and $record, the unit's folder, with these files:
 #   clients     the commands of the clients that were seen since the engine's last answer
@@ -15,12 +16,14 @@
 #   programs    the IDs of the containers that its main process runs
 #   gateless    exists if those cannot find the unit's gate
 #   restarts    the restarts of its program (container-restarts.sh)
+#   seen        the containers that may be its program (unclear-containers.sh)
 #   doubt       "KIND [NAME]", if a kill of the recorded processes may not end the program
 #   open        exists until the engine has confirmed that the stopped unit has no container
 
 container_owner() {
   cat "$parts/units/container-redis.awk"
   cat "$parts/units/container-variables.awk"
+  cat "$parts/units/container-calls.awk"
   cat "$parts/units/container-named.awk"
   cat "$parts/units/container-older.awk"
   cat "$parts/units/container-stopped.awk"
@@ -96,6 +99,7 @@ track_containers() { # STATE [MAINPID]
   if [ "$1" = working ] && restart_containers "$listed" "$commands" "${2:-0}"; then
     listed=$(list_containers) || { note_no_answer $? "$commands"; return 1; }
   fi
+  [ "$1" != down ] || settle_unclear "$listed" || return 1
   found=$(match_containers "$listed" "$commands" "$@") || return 1
   printf '%s\n' "$found" | grep '^#group-redis ' >"$record/redis"
   printf '%s\n' "$found" | grep '^#found ' >"$record/found"
@@ -104,6 +108,7 @@ track_containers() { # STATE [MAINPID]
   found=$(keep_containers "$found" "$restarted" | sed '/^#/d')
   read -r up _ <"$root/proc/uptime"
   note_history "$found" "$commands" "${up%.*}"
+  note_unclear "$found" "$1" "${up%.*}"
   printf '%s' "${found:+$found
 }" >"$record/containers.new" && mv -f "$record/containers.new" "$record/containers" || return 1
   [ -z "$program_exit" ] || count_restart "$program_exit"
@@ -122,7 +127,8 @@ close_record() {
 }
 # Prints the output of container-owner.awk, and changes nothing. The STATE "stopped" selects that task.
 match_containers() { # LISTED COMMANDS STATE [MAINPID]
-  local up main_began task=''
+  local up main_began unclear_file task=''
+  find_unclear_file
   [ "$3" != stopped ] || task=stopped
   read -r up _ <"$root/proc/uptime"
   main_began=$(sed 's/.*) //' "$root/proc/${4:-0}/stat" 2>/dev/null | cut -d' ' -f20)
@@ -132,6 +138,7 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
     describe_redis
     list_recorded
     cat "$(independent_file)" || echo '#first-check'
+    sed 's/^/#/' "$unclear_file"
     cat "$record/redis" "$record/found" "$record/history" "$record/declared"
     printf '%s\n' "$2"
   } 2>/dev/null | awk -v boot="$(($(date +%s) - ${up%.*}))" -v state="$3" -v main_began="$main_began" \
@@ -252,13 +259,13 @@ end_containers() {
     signal_processes KILL
     sleep 0.05
   done
-  [ ! -e "$record/doubt" ] || read -r doubt name <"$record/doubt"
+  ! read_doubt || { set -- $doubt && doubt=$1 name=${2-}; }
   case $doubt:$pids in
     :) return 0 ;;
     engine:*) why='its container engine does not answer, so its container may still run' ;;
     shared:*) why="its command still runs in the container $name, which is not its own" ;;
     redis:*) why="its container $name runs a Redis that may be the group's, so it was left running" ;;
-    unclear:*) why="the container $name may be its program or a database, so it was left running" ;;
+    unclear:*) why=$(tell_unclear) ;;
     *) why="its container${name:+ $name} has not stopped" ;;
   esac
   return 1

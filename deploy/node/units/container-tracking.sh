@@ -41,7 +41,7 @@ look_at_containers() { # REDISUNIT UNIT...
       enter_record "$service"
       ! is_tracking_due "$unit" "$word" || detach beside_probes track_unless_busy "$service" "$unit"
       ! is_policy_check_due "$unit" || unchecked="$unchecked $unit"
-      ! { read -r doubt <"$record/doubt"; } 2>/dev/null || container_lines="${container_lines}container $n $doubt$newline"
+      ! read_doubt || container_lines="${container_lines}container $n $doubt$newline"
       [ ! -e "$record/gateless" ] || container_lines="${container_lines}gateless-container $n$newline"
       [ "$service" != "$unit" ] || report_restarts $n
     done
@@ -103,7 +103,7 @@ track_service() { # SERVICE UNIT
   if [ "$1" = "$2" ] && { [ $began != 0 ] || [ ! -e "$record/declared" ]; }; then
     note_declared $began "$folder" "$text" "$variables" "$ids"
   fi
-  [ -e "$record/open" ] || return 0
+  [ -e "$record/open" ] || { note_unclear '' down 0; return 0; }
   is_ended "$active" || state=busy
   [ "$active" != active ] || state=working
   expect_own_redis
@@ -154,9 +154,9 @@ watch_policies() {
 
 # True, with $why, if the unit is down while its program may still run in a container.
 is_down_in_doubt() { # UNIT
-  local real loads actives results groups
-  real_name "$1"
-  [ -e "$run/containers/$real/doubt" ] || return 1
+  local real record policies engine_path doubt loads actives results groups
+  enter_record "$1"
+  read_doubt || return 1
   look_at "$real"
   is_ended "${actives# }" && why='its earlier copy may still be running in a container'
 }

@@ -16,6 +16,13 @@ function note_assignments(scope, line,    part, n, variable, value) {
     else is_opaque[scope, variable] = 1
   }
 }
+# systemd takes the rest of the line as the value, with its spaces.
+function note_unit_variable(line,    variable) {
+  if (!match(line, /^[A-Za-z_][A-Za-z0-9_]*=/)) return
+  variable = substr(line, 1, RLENGTH - 1); line = substr(line, RLENGTH + 1)
+  gsub(/^[ \t]*["']?|["']?[ \t]*$/, "", line)
+  assign("start", variable, line); assign("stop", variable, line)
+}
 function assign(scope, variable, value) {
   if ((scope, variable) in values && values[scope, variable] != value) is_opaque[scope, variable] = 1
   values[scope, variable] = value

@@ -23,6 +23,13 @@ named_files() { # TEXT FOLDERS
   done
 }
 
+# A file of variables counts if the text reads it in, as with `. /etc/default/bot` or `export $(cat .env)`.
+is_script() { # FILE TEXT
+  case $1 in *.sh) return 0 ;; esac
+  [ "$(head -c 2 "$root$1" | tr -d '\0')" = '#!' ] || printf '%s\n' "$2" |
+    grep -Eq "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])([^;&|]*[/\"' <])?${1##*/}([\"' ;&|)\`]|\$)"
+}
+
 # Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME
 # PATH" precedes each.
 with_scripts() { # COMMAND FOLDER
@@ -32,11 +39,11 @@ with_scripts() { # COMMAND FOLDER
     files=$(named_files "$more" "$folders") more=''
     for file in $files; do
       case $seen in *" $file "*) continue ;; esac
-      case $file in *.sh) ;; *) [ "$(head -c 2 "$root$file" | tr -d '\0')" = '#!' ] || continue ;; esac
+      is_script "$file" "$text" || continue
       seen="$seen$file " folders="$folders ${file%/*}"
       more="$more
 $(echo "#script ${file##*/} $(readlink -f "$root$file")" &&
-        head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
+        head -c 65536 "$root$file" | tr -d '\0\r' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
     done
     [ -n "$more" ] || break
     text="$text
@@ -51,7 +58,8 @@ unit_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST EXECSTOP]
     echo '#Post' && with_scripts "${4-}" "$1" && echo '#Stop' && with_scripts "${5-}" "$1"
 }
 
-unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment
+unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment,EnvironmentFiles
+unit_properties=$unit_properties,ActiveEnterTimestampMonotonic,ExecMainExitTimestampMonotonic
 unit_properties=$unit_properties,ExecStop,ExecStopPost,Type,User,Group,SupplementaryGroups,PermissionsStartOnly
 
 # Sets $id, the unit's own name; $active; $main_pid; and the arguments of note_declared: $began, $folder, $text,
@@ -59,6 +67,7 @@ unit_properties=$unit_properties,ExecStop,ExecStopPost,Type,User,Group,Supplemen
 read_commands() { # UNIT
   local shown line line_end='
 ' main='' pre='' post='' stop='' user='' primary='' supplementary='' privileged='' is_start_only=no call traits=''
+  local ended=0 variable_files=''
   id=$1 active='' main_pid=0 began=0 folder='' variables='' ids=''
   shown=$(timeout 5 systemctl show \
     "--property=$unit_properties,ExecStartPre,ExecStart,ExecStartPost,ExecStartPreEx,ExecStartEx,ExecStartPostEx" \
@@ -76,7 +85,11 @@ read_commands() { # UNIT
       ExecStart*Ex=*flags=*privileged* | ExecStart*Ex=*flags=*no-setuid*) privileged="$privileged${line#*=}$line_end" ;;
       InactiveExitTimestampMonotonic=[1-9]*) began=$((${line#*=} / 10000)) ;;
       WorkingDirectory=*) folder=${line#*=} folder=${folder#!} ;;
-      Environment=?*) variables=$(printf '%s\n' ${line#*=}) ;;
+      ActiveEnterTimestampMonotonic=[1-9]* | ExecMainExitTimestampMonotonic=[1-9]*)
+        ended=$((${line#*=} > ended ? ${line#*=} : ended))
+        ;;
+      Environment=?*) variables=$(printf '%s\n' "${line#*=}" | grep -Eo '"([^"\\]|\\.)*"|[^ ]+' | sed 's/^"\(.*\)"$/\1/') ;;
+      EnvironmentFiles=/*) line=${line#*=} variable_files="$variable_files ${line% (*}" ;;
       ExecStartPre=?*) pre="$pre${line#*=}$line_end" ;;
       ExecStart=?*) main="$main${line#*=}$line_end" ;;
       ExecStop=?* | ExecStopPost=?*) stop="$stop${line#*=}$line_end" ;;
@@ -85,9 +98,8 @@ read_commands() { # UNIT
   done <<END
 $shown
 END
-  [ "$active $main_pid" != 'active 0' ] || has_own_process "$id" || traits="$traits#no-process$line_end"
-  for line in $variables; do traits="$traits#variable $line$line_end"; done
-  text=$traits$(unit_text "$folder" "$main" "$pre" "$post" "$stop")
+  [ "$active $main_pid" != 'active 0' ] || has_own_process "$id" || traits="$traits#no-process $((ended / 10000))$line_end"
+  text=$traits$(tell_variables "$variables" $variable_files && unit_text "$folder" "$main" "$pre" "$post" "$stop")
   [ -n "$user" ] || return 0
   call=$(first_call "$text")
   [ -n "$call" ] || return 0
@@ -96,6 +108,14 @@ END
   [ "$call" != "$(first_call "$(unit_text "$folder" "$privileged")")" ] || return 0
   ids=$(ids_named "$user" "$primary" $supplementary)
   variables=HOME=$(getent passwd "$user" | cut -d: -f6)$line_end$variables
+}
+tell_variables() { # VARIABLES FILE...
+  local variables="$1" file
+  shift
+  {
+    printf '%s\n' "$variables"
+    for file; do [ ! -f "$root$file" ] || { head -c 65536 "$root$file" && echo; }; done
+  } 2>/dev/null | tr -d '\0\r' | sed -n 's/^[[:space:]]*\([A-Za-z0-9_]*=\)/#variable \1/p'
 }
 # Without $run, the unit's recorded containers do not count.
 has_own_process() { # UNIT

@@ -38,7 +38,7 @@ export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {
   redis:
     "It runs a Redis that may be the group's and is never stopped, so the program would wait instead of moving. If it is the group's, start it from another unit. Otherwise put it into the unit's slice.",
   unclear:
-    "The unit's commands do not show which running container is the program and which is a database, so the program would wait instead of moving. Add an ExecStop= that stops the program's container, with its name or Compose file written out.",
+    "The unit's commands do not show which running container is the program and which is a database. The program would wait instead of moving if this node is lost, or if the unit's stop ends none of them. Add an ExecStop= that stops the program's container, with its name or Compose file written out.",
   script:
     'The installed node script cannot stop it, so the program could run on two nodes. Update that script.',
 };

@@ -84,7 +84,9 @@ const inProject = [
 ];
 
 const startOrCreate = (name: string): string => `docker start ${name} || docker run -d --name ${name} bot`;
-const withoutProcess = (...lines: string[]): string => `#no-process\n${script(...lines)}`;
+/** The unit's commands run for 5 s. */
+const withoutProcess = (...lines: string[]): string =>
+  `#no-process ${(began + 5) * 100}\n${script(...lines)}`;
 
 const onStop = (command: string): string =>
   `\n#Stop\n{ path=/usr/bin/docker ; argv[]=${command} ; ignore_errors=no }`;
@@ -192,11 +194,7 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older],
     'a?',
   ],
-  'a doubt from before the stop': [
-    `#own ${idOf('a')} 0 a unclear\n${script(startOrCreate('a'))}`,
-    [older],
-    'a?',
-  ],
+  'a doubt from before the stop': [`#unclear a ${idOf('a')}\n${script(startOrCreate('a'))}`, [older], 'a?'],
   'two older containers, of which ExecStop= stops one': [
     `#own ${idOf('a')} 0 a unclear\n${withoutProcess(startOrCreate('a'), startOrCreate('b'))}${onStop('docker stop b')}`,
     bothOlder,
@@ -346,6 +344,16 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     withoutProcess('docker start "$NAME"'),
     [a, olderB],
     'a',
+  ],
+  "an unread name, and a container that somebody restarts after the unit's commands": [
+    withoutProcess('docker start "$NAME"'),
+    [older, { ...b, since: 60 }],
+    'a? b?',
+  ],
+  "Compose in the unit's environment": [
+    `#variable DC=docker compose\n${script('$DC -f /opt/other/compose.yaml up -d')}`,
+    inProject,
+    'c',
   ],
   'an unread file, and one project that began with the unit': [
     withoutProcess('docker compose -f "$FILE" up -d'),
@@ -575,7 +583,7 @@ for (const [program = '', ...args] of [['awk'], ['busybox', 'awk']]) {
     const input = [...containers.map(listed), ...taken, `#unit ${began * 100} /opt/bot/`, commands, ''].join(
       '\n',
     );
-    const files = ['redis', 'variables', 'named', 'older', 'stopped', 'owner'].map((part) =>
+    const files = ['redis', 'variables', 'calls', 'named', 'older', 'stopped', 'owner'].map((part) =>
       join(repository, `deploy/node/units/container-${part}.awk`),
     );
     const options = ['-v', `boot=${boot}`, '-v', `state=${state}`, ...files.flatMap((file) => ['-f', file])];

@@ -10,7 +10,7 @@ import { TickLogs } from './tick-logs.ts';
 const lab = temporaryLab('variables');
 const [first, second, controller] = ['ct100', 'ct101', 'ct102'];
 const nodes = [first, second];
-const bots = ['joined', 'composed', 'unread'];
+const bots = ['joined', 'composed', 'sourced', 'unread', 'unclear'];
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
 const understudy = (args: string): Promise<string> => on(controller, `exec 2>&1; understudy ${args}`);
 const logs = new TickLogs(lab, nodes, bots);
@@ -18,14 +18,22 @@ const logs = new TickLogs(lab, nodes, bots);
 const bot = 'while :; do read -r now _ </proc/uptime; echo "$now" >>/log; /bin/sleep 0.3; done';
 const startOrCreate = (variable: string, log: string): string =>
   `docker start "$${variable}" || docker run -d --restart always --name "$${variable}" --network host -v /var/log/${log}:/log bot`;
-/** Each program's start and stop. The variable of `unread` is in a file that the node does not read. */
+/** Each program's start and stop. The node cannot know the output of a command. */
 const scripts = {
   joined: [startOrCreate('NAME', 'joined'), 'docker stop -t 0 "$NAME"'],
   composed: ['$COMPOSE up -d', '$COMPOSE stop -t 0'],
-  unread: [`. /etc/default/bots\n${startOrCreate('OTHER', 'unread')}`, 'docker stop -t 0 unread-prod'],
+  sourced: [
+    `. /etc/default/bots\n${startOrCreate('OTHER', 'sourced')}`,
+    '. /etc/default/bots\ndocker stop -t 0 "$OTHER"',
+  ],
+  unread: [`ID=$(echo unread-prod)\n${startOrCreate('ID', 'unread')}`, 'docker stop -t 0 unread-prod'],
+  unclear: [
+    `ID=$(echo unclear-prod)\n${startOrCreate('ID', 'unclear')}`,
+    'docker stop -t 0 "$(echo unclear-prod)"',
+  ],
 };
 const files = new Map([
-  ['/etc/default/bots', 'OTHER=unread-prod'],
+  ['/etc/default/bots', 'OTHER=sourced-prod'],
   ['/opt/vars.sh', 'DB=database\nAPP=joined\nNAME="$APP-app"\nCOMPOSE="docker compose -f /opt/compose.yaml"'],
   [
     '/opt/compose.yaml',
@@ -41,6 +49,8 @@ for (const [name, [start, stop]] of Object.entries(scripts)) {
 ExecStart=/bin/sh /opt/start-${name}.sh\nExecStop=/bin/sh /opt/stop-${name}.sh\n`,
   );
 }
+
+const stateFormat = '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}';
 
 async function isProtected(): Promise<boolean> {
   const { status } = JSON.parse(await on(controller, 'cat /var/lib/understudy-controller/bots.status.json'));
@@ -70,17 +80,29 @@ before(async () => {
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
   const units = bots.map((name) => `--unit ${name}.service`).join(' ');
-  assert.match(await understudy(`setup ${nodes.join(' ')} --name bots ${units} --yes`), /is protected/);
+  const said = await understudy(`setup ${nodes.join(' ')} --name bots ${units} --yes`);
+  assert.match(said, /is protected/);
+  assert.deepEqual(
+    new Set(said.match(/\S+(?=\s+on\s+ct100\s+runs\s+a\s+container)/g)),
+    new Set(['unclear.service']),
+  );
 });
 afterEach(async () => {
   await untilProtected();
   logs.assertNoOverlap();
   assert.doesNotMatch(await understudy('events'), /may have run on both|may still be running/);
-  const format = '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}';
   for (const node of nodes)
-    assert.equal(await on(node, `docker inspect -f '${format}' database`), 'true always');
+    assert.equal(await on(node, `docker inspect -f '${stateFormat}' database`), 'true always');
 });
 after(() => lab.clean());
+
+test("a unit's own stop shows which container is its program", async () => {
+  await untilProtected();
+  await understudy('hold unclear.service');
+  assert.equal(await on(first, `docker inspect -f '${stateFormat}' unclear-prod`), 'false no');
+  await understudy('release unclear.service');
+  await logs.untilWorking(first);
+});
 
 test('the programs leave a node that loses its power, and do not come back when it boots', async () => {
   await untilProtected();

@@ -15,6 +15,7 @@ export async function containerScript(call: string): Promise<string> {
     'units/container-redis.sh',
     'units/restart-policies.sh',
     'units/container-restarts.sh',
+    'units/unclear-containers.sh',
     'units/container-record.sh',
     'units/stopped-containers.sh',
     'units/containers.sh',

@@ -1,0 +1,74 @@
+# Follows the running containers that may be either a unit's program or a database, until the unit's stop shows which is
+# which (docs/design/containers.md#unclear-containers).
+#
+# Only a systemd unit can be active without a process, so a local host has no such containers.
+#
+# Reads: $policies (restart-policies.sh), and $record (container-record.sh), whose file `seen` has a line
+#   "ID NAME UPTIME" for each such container that ran shortly before the unit's stop.
+
+# Sets $unclear_file, which has a line "unclear NAME ID" for each. It outlasts a reboot, as their restart policies do.
+find_unclear_file() { unclear_file=${policies:+${policies%/*}}/unclear-containers/${record##*/}; }
+has_had_unclear() { find_unclear_file && { [ -e "$unclear_file" ] || [ -s "$record/seen" ]; }; }
+
+# Sets $doubt to "KIND [NAME]", and returns 1 if there is none.
+read_doubt() {
+  local unclear_file
+  find_unclear_file
+  { read -r doubt <"$record/doubt" || read -r doubt <"$unclear_file"; } 2>/dev/null
+}
+
+note_unclear() { # FOUND STATE UPTIME
+  local unclear_file lines
+  case $1 in *' unclear'*) find_unclear_file ;; *) has_had_unclear || return 0 ;; esac
+  # A question from before the stop may be answered after it.
+  [ "$2" = down ] || case $(active_state) in inactive | failed) return 0 ;; esac
+  lines=$(printf '%s\n' "$1" | awk '$4 == "unclear" { print $4, $3, $1 }' | sort)
+  if [ -z "$lines" ]; then
+    rm -f "$unclear_file"
+  elif [ "$lines" != "$(cat "$unclear_file" 2>/dev/null)" ]; then
+    mkdir -p "${unclear_file%/*}" && echo "$lines" >"$unclear_file.new" && sync "$unclear_file.new" &&
+      mv -f "$unclear_file.new" "$unclear_file"
+  fi
+  [ "$2" != down ] || { rm -f "$record/seen"; return; }
+  # An answer that was asked for just before the stop may already lack the program, so a line stays for a minute.
+  { cat "$record/seen"; echo "$lines"; } 2>/dev/null | awk -v state="$2" -v now="$3" '
+    $1 == "unclear" { line[$3] = $3 " " $2 " " now; next }
+    NF == 3 && (state != "working" || $3 > now - 60) { line[$1] = $0 }
+    END { for (id in line) print line[id] }' >"$record/seen.new" && mv -f "$record/seen.new" "$record/seen"
+}
+
+# For a unit that is down. An unclear container that has exited may be the program, so it loses its restart policy like
+# any stopped container of the unit. If the unit's own stop has ended it, it is the program, and the others are not.
+settle_unclear() { # LISTED
+  local unclear_file id name ended=''
+  has_had_unclear || return 0
+  for id in $({ cut -d' ' -f3 "$unclear_file"; cut -d' ' -f1 "$record/seen"; } 2>/dev/null | sort -u); do
+    case $1 in *"$id@;@"*) continue ;; esac
+    name=$(awk -v id="$id" '$1 == id { print "#had", $2 }' "$record/seen" 2>/dev/null)
+    ended=$ended${name:+$name
+}
+    take_exited_policy "$id" || return 1
+  done
+  [ -z "$ended" ] || ! has_stopped_through_engine || printf '%s' "$ended" >>"$record/history"
+}
+# Returns 1 if the container may still have its policy. One that has been removed has none.
+take_exited_policy() { # ID
+  local listed
+  listed=$(list_containers 3 --all --filter "id=$1") || return 1
+  listed=$(printf '%s\n' "$listed" | awk -F '@;@' '$4 ~ /^(always|unless-stopped|on-failure)$/ {
+    gsub(/[^A-Za-z0-9_.-]/, "", $2); print $2, $4 ($19 > 0 ? ":" $19 : "") }')
+  [ -z "$listed" ] || take_policy "$1" $listed stopped
+}
+# True if the unit's stop commands call an engine, and have succeeded.
+has_stopped_through_engine() {
+  sed -n '/^#Stop$/,$p' "$record/declared" | grep -Eiq 'docker|podman|nerdctl' && [ "$(active_state)" = inactive ]
+}
+active_state() { timeout 5 systemctl show --property=ActiveState -- "${record##*/}" | cut -d= -f2; }
+
+# Prints why the unit's stop is no proof, and the way out.
+tell_unclear() {
+  local unclear_file names
+  find_unclear_file
+  names=$(awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $2 }' "$unclear_file")
+  echo "its program may be one of these containers, which were left running: $names. Stop all of them, wait until the program has started, and then start the others again"
+}
