@@ -17,12 +17,14 @@ function own_older_containers(    c, n, is_certain) {
   }
 }
 # Takes the container, or the Compose project, that alone has begun while the unit's commands ran. At a boot, the engine
-# starts the others just before the unit, so nothing else may have begun in the minute before.
+# starts the others just before the unit, so nothing else may have begun in the minute before. One that began soon after
+# may be the program, after a crash.
 function own_newcomer(    c, key, newcomer, newcomers) {
   for (c = 1; c <= count; c++) {
-    if (!is_candidate_program(c) || started[c] < unit_began - 60 || started[c] > commands_ended + slack) continue
+    if (!is_candidate_program(c) || started[c] < unit_began - 60 || started[c] >= window_end) continue
     key = projects[c] != "" ? projects[c] : id[c]
-    if (!is_since(started[c], unit_began) || (newcomer != "" && key != newcomer)) return
+    if (!is_since(started[c], unit_began) || started[c] > commands_ended + slack || id[c] in was_unclear) return
+    if (newcomer != "" && key != newcomer) return
     newcomer = key
     newcomers[c] = 1
   }

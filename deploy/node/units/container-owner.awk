@@ -8,6 +8,7 @@
 #   #unclear NAME ID                    a container that may be its program (unclear-containers.sh)
 #   #had NAME                           a container that the unit has had since it was last down
 #   #independent NAME                   one that has run without the unit (container-stopped.awk)
+#   #doubted NAME                       one that has lost its restart policy while it was unclear
 #   #first-check                        nothing is known yet of which those are
 #   #found ID BEGAN                     a container that ran already when the unit began at BEGAN
 #   #download BEGAN SEEN                a client that still had no container at the uptime SEEN
@@ -24,8 +25,8 @@
 # exec sessions follow. The POLICY is "group-redis" or "unknown-redis" for a container that runs the group's Redis or may
 # do so, "unclear" if it may be a database, and "replaced" if a later run has started its successor.
 # "#program ID" marks what the main process itself runs, and the "#found" lines are the next call's input.
-# With task=first_call it prints the first command that runs something in a container instead. For task=stopped, see
-# container-stopped.awk.
+# With task=first_call it prints the first command that runs something in a container instead, and with task=stop_calls
+# the stop commands that may end one. For task=stopped, see container-stopped.awk.
 
 BEGIN {
   # Seconds. Both clocks are cut to whole seconds.
@@ -48,6 +49,8 @@ $0 == "#oneshot" { is_oneshot = 1; next }
 $1 == "#ended" { ended_run = $2; next }
 $1 == "#no-process" { has_no_process = ended_run == "" || run_id != ended_run; commands_ended = boot + $2 / 100; next }
 $1 == "#variable" { note_unit_variable(substr($0, 11)); next }
+$1 == "#sourced" { note_assignments(phase == "#Stop" ? "stop" : "start", substr($0, 10)); next }
+$1 == "#doubted" { was_doubted[$2] = 1; next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
 $1 == "#client" {
@@ -71,8 +74,11 @@ NF > 0 {
 END {
   for (l = 1; l <= line_count; l++) {
     written[l] = lines[l]; lines[l] = expanded(scopes[l], lines[l], 4)
-    if (scopes[l] == "stop") stop_text = stop_text " " plain(lines[l])
-    else text = text " " plain(lines[l])
+    # What a container gets as a variable, such as its database's name, says nothing about the unit's own.
+    line_text = " " plain(lines[l])
+    gsub(/ (-e|--env)[ =][A-Za-z0-9_]+=[^ ]*/, "", line_text)
+    if (scopes[l] == "stop") stop_text = stop_text line_text
+    else text = text line_text
   }
   gsub(/[=:]-?/, " & ", text); gsub(/[=:]-?/, " & ", stop_text)
   began = unit_began; project = ""; folder = unit_folder

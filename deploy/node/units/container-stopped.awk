@@ -25,7 +25,8 @@ function must_be_program(c) { return is_kept[c] || is_stopped[c] || name[c] in h
 # A script names a database as it names a program, but a database runs without the unit. A short run may be a trial of
 # the program, by hand. A oneshot unit keeps no process, so it needs another container as its program.
 function is_independent(c) {
-  if (is_own(c) || is_unclear[c] || must_be_program(c) || (is_oneshot && !has_other_program())) return 0
+  if (is_own(c) || is_unclear[c] || must_be_program(c)) return 0
+  if (is_oneshot && !has_other_program() && !(name[c] in was_doubted)) return 0
   return is_first_check || started[c] + start_window <= boot + uptime
 }
 function is_only_started(c, own_count) {

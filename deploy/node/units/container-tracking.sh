@@ -138,6 +138,19 @@ take_stopped_policies() { # UNIT...
   done
 }
 
+# At a shutdown, no probe may follow the stop of a unit, which shows which of its unclear containers is the program.
+await_unclear_stops() { # UNIT...
+  local unit real record policies engine_path unclear_file tries=40
+  for unit; do
+    enter_record "$unit"
+    has_had_unclear || continue
+    while [ $((tries -= 1)) -gt 0 ] && ! is_ended "$(active_state)" && systemd list-jobs --no-legend -- "$real" | grep -q .; do
+      sleep 0.5
+    done
+    track_service "$unit" "$unit"
+  done
+}
+
 installed_units() { printf '%s' "$conf" | sed -n '/^unit understudy-address-/d; s/^unit //p'; }
 # Does the probes' check while no controller runs. The unit of install/policies.sh runs this.
 watch_policies() {

@@ -16,12 +16,12 @@ function note_assignments(scope, line,    part, n, variable, value) {
     else is_opaque[scope, variable] = 1
   }
 }
-# systemd takes the rest of the line as the value, with its spaces.
+# systemd takes the rest of the line as the value, with its spaces, and lets the last line win.
 function note_unit_variable(line,    variable) {
   if (!match(line, /^[A-Za-z_][A-Za-z0-9_]*=/)) return
   variable = substr(line, 1, RLENGTH - 1); line = substr(line, RLENGTH + 1)
   gsub(/^[ \t]*["']?|["']?[ \t]*$/, "", line)
-  assign("start", variable, line); assign("stop", variable, line)
+  values["start", variable] = values["stop", variable] = line
 }
 function assign(scope, variable, value) {
   if ((scope, variable) in values && values[scope, variable] != value) is_opaque[scope, variable] = 1
@@ -30,13 +30,18 @@ function assign(scope, variable, value) {
 
 # DEPTH limits how often a value's own variables are replaced, since one may refer to itself.
 function expanded(scope, line, depth,    result, reference, variable) {
-  while (depth > 0 && match(line, /[$]([A-Za-z_][A-Za-z0-9_]*|[{][A-Za-z_][A-Za-z0-9_]*(\[[@*]\])?[}])/)) {
+  while (depth > 0 && match(line, /[$]([A-Za-z_][A-Za-z0-9_]*|[{][A-Za-z_][A-Za-z0-9_]*(\[[@*]\]|:?[-?][^{}]*)?[}])/)) {
     result = result substr(line, 1, RSTART - 1)
     variable = reference = substr(line, RSTART, RLENGTH)
     line = substr(line, RSTART + RLENGTH)
-    gsub(/[^A-Za-z0-9_]/, "", variable)
-    if ((scope, variable) in values && !((scope, variable) in is_opaque)) reference = expanded(scope, values[scope, variable], depth - 1)
+    sub(/^[$][{]?/, "", variable); sub(/[^A-Za-z0-9_].*/, "", variable)
+    if (is_known(scope, variable, reference)) reference = expanded(scope, values[scope, variable], depth - 1)
     result = result reference
   }
   return result line
+}
+function is_known(scope, variable, reference) {
+  if (!((scope, variable) in values) || (scope, variable) in is_opaque) return 0
+  # An empty value gives way to a default.
+  return values[scope, variable] != "" || reference !~ /:-/
 }

@@ -23,33 +23,41 @@ named_files() { # TEXT FOLDERS
   done
 }
 
-# A file of variables counts if the text reads it in, as with `. /etc/default/bot` or `export $(cat .env)`.
-is_script() { # FILE TEXT
-  case $1 in *.sh) return 0 ;; esac
-  [ "$(head -c 2 "$root$1" | tr -d '\0')" = '#!' ] || printf '%s\n' "$2" |
+# True if the text reads the file in, as with `. /etc/default/bot` or `export $(cat .env)`.
+is_sourced() { # FILE TEXT
+  printf '%s\n' "$2" |
     grep -Eq "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])([^;&|]*[/\"' <])?${1##*/}([\"' ;&|)\`]|\$)"
 }
+is_script() { case $1 in *.sh) ;; *) [ "$(head -c 2 "$root$1" | tr -d '\0')" = '#!' ] ;; esac; } # FILE
+# Prints the lines of the file that may assign a variable, each behind the mark.
+tell_assignments() { # MARK FILE
+  { head -c 65536 "$root$2" && echo; } | tr -d '\0\r' | sed -n "s/^[[:space:]]*\([A-Za-z0-9_ ]*=\)/$1 \1/p"
+} 2>/dev/null
 
 # Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME
-# PATH" precedes each.
+# PATH" precedes each. Of any other file that they source, only the variables follow, as "#sourced LINE".
 with_scripts() { # COMMAND FOLDER
-  local text="$1" more="$1" folders="$2 /usr/local/bin" seen=' ' files file _
+  local text="$1" more="$1" sourced='' folders="$2 /usr/local/bin" seen=' ' files file _
   [ -n "$1" ] || return 0
   for _ in 1 2 3; do
     files=$(named_files "$more" "$folders") more=''
     for file in $files; do
       case $seen in *" $file "*) continue ;; esac
-      is_script "$file" "$text" || continue
+      if ! is_script "$file"; then
+        ! is_sourced "$file" "$text" || sourced="$sourced $file"
+        continue
+      fi
       seen="$seen$file " folders="$folders ${file%/*}"
       more="$more
 $(echo "#script ${file##*/} $(readlink -f "$root$file")" &&
-        head -c 65536 "$root$file" | tr -d '\0\r' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
+        head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
     done
     [ -n "$more" ] || break
     text="$text
 $more"
   done
   printf '%s\n' "$text"
+  for file in $sourced; do tell_assignments '#sourced' "$file"; done
 } 2>/dev/null
 
 # Prints a unit's text for container-owner.awk.
@@ -110,12 +118,10 @@ END
   variables=HOME=$(getent passwd "$user" | cut -d: -f6)$line_end$variables
 }
 tell_variables() { # VARIABLES FILE...
-  local variables="$1" file
+  local file
+  [ -z "$1" ] || printf '%s\n' "$1" | sed 's/^/#variable /'
   shift
-  {
-    printf '%s\n' "$variables"
-    for file; do [ ! -f "$root$file" ] || { head -c 65536 "$root$file" && echo; }; done
-  } 2>/dev/null | tr -d '\0\r' | sed -n 's/^[[:space:]]*\([A-Za-z0-9_]*=\)/#variable \1/p'
+  for file; do [ ! -f "$root$file" ] || tell_assignments '#variable' "$file"; done
 }
 # Without $run, the unit's recorded containers do not count.
 has_own_process() { # UNIT

@@ -3,9 +3,10 @@
 # The installer and the local host use this file too, so it borrows only from engine.sh.
 #
 # Reads: $record (container-record.sh), and $policies, a folder that outlasts a reboot. That has a file "ID POLICY" for
-#   each container, under the container's name. The word "stopped" follows until the container has run as the unit's.
+#   each container, under the container's name. The word "stopped" follows until the container has run as the unit's,
+#   behind the word "unclear" if it was (unclear-containers.sh).
 
-take_policy() { # ID NAME POLICY [stopped]
+take_policy() { # ID NAME POLICY [WORDS]
   mkdir -p "$policies" && echo "$1 $3${4:+ $4}" >"$policies/$2" && ask_engine 3 update --restart=no "$1" >/dev/null
 }
 read_policy() { # ID NAME: $policy

@@ -33,6 +33,7 @@ match_stopped_containers() {
   listed=$(printf '%s\n' "$listed" | awk -F '@;@' '$3 != "0" || ($4 != "" && $4 != "no")')
   # A new container in the place of one that has run as the unit's is the unit's too.
   grep -rLs ' stopped$' "${policies-}" | sed 's|.*/|#had |' >"$record/history"
+  grep -rls ' unclear stopped$' "${policies-}" | sed 's|.*/|#doubted |' >>"$record/history"
   match_containers "$listed" "$(cat "$record/clients" 2>/dev/null)" stopped
 }
 

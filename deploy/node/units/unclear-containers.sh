@@ -30,11 +30,12 @@ note_unclear() { # FOUND STATE UPTIME
       mv -f "$unclear_file.new" "$unclear_file"
   fi
   [ "$2" != down ] || { rm -f "$record/seen"; return; }
-  # An answer that was asked for just before the stop may already lack the program, so a line stays for a minute.
+  # An answer that was asked for just before the stop may already lack the program, so a line stays for a minute. A name
+  # that appears later is that of some job.
   { cat "$record/seen"; echo "$lines"; } 2>/dev/null | awk -v state="$2" -v now="$3" '
-    $1 == "unclear" { line[$3] = $3 " " $2 " " now; next }
-    NF == 3 && (state != "working" || $3 > now - 60) { line[$1] = $0 }
-    END { for (id in line) print line[id] }' >"$record/seen.new" && mv -f "$record/seen.new" "$record/seen"
+    $1 == "unclear" { if (!has_earlier || $2 in line) line[$2] = $3 " " $2 " " now; next }
+    NF == 3 && (state != "working" || $3 > now - 60) { line[$2] = $0; has_earlier = 1 }
+    END { for (name in line) print line[name] }' >"$record/seen.new" && mv -f "$record/seen.new" "$record/seen"
 }
 
 # For a unit that is down. An unclear container that has exited may be the program, so it loses its restart policy like
@@ -57,11 +58,11 @@ take_exited_policy() { # ID
   listed=$(list_containers 3 --all --filter "id=$1") || return 1
   listed=$(printf '%s\n' "$listed" | awk -F '@;@' '$4 ~ /^(always|unless-stopped|on-failure)$/ {
     gsub(/[^A-Za-z0-9_.-]/, "", $2); print $2, $4 ($19 > 0 ? ":" $19 : "") }')
-  [ -z "$listed" ] || take_policy "$1" $listed stopped
+  [ -z "$listed" ] || take_policy "$1" $listed 'unclear stopped'
 }
-# True if the unit's stop commands call an engine, and have succeeded.
+# True if the unit's stop commands have an engine stop something, and have succeeded.
 has_stopped_through_engine() {
-  sed -n '/^#Stop$/,$p' "$record/declared" | grep -Eiq 'docker|podman|nerdctl' && [ "$(active_state)" = inactive ]
+  [ -n "$(awk -v task=stop_calls "$(container_owner)" "$record/declared")" ] && [ "$(active_state)" = inactive ]
 }
 active_state() { timeout 5 systemctl show --property=ActiveState -- "${record##*/}" | cut -d= -f2; }
 

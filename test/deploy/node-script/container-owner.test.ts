@@ -350,6 +350,32 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older, { ...b, since: 60 }],
     'a? b?',
   ],
+  'an unread name, and a program that has crashed since its database began': [
+    withoutProcess('docker start "$1"'),
+    [{ ...a, since: 10 }, b],
+    'a? b?',
+  ],
+  "another project's folder in a sourced file": [
+    `${withoutProcess('cd /opt/bot', 'docker compose up -d')}\n#sourced DB_DIR=/opt/other`,
+    [
+      { ...a, folder: '/opt/bot' },
+      { name: 'c', since: -500, folder: '/opt/other' },
+    ],
+    'a',
+  ],
+  "an unread name, and a database's name among the program's variables": [
+    `${withoutProcess('docker start "$1" || docker run -d --name "$1" -e DB_HOST=$DB other')}\n#sourced DB=b`,
+    [
+      { ...a, since: -5 },
+      { ...b, since: -1 },
+    ],
+    'a? b?',
+  ],
+  'a name that a later variable of the unit overrides, and that has a default': [
+    `#variable NAME=b\n#variable NAME=a\n${script(`docker start "\${NAME:-b}"`, 'exec sleep infinity')}`,
+    [a, b],
+    'a',
+  ],
   "Compose in the unit's environment": [
     `#variable DC=docker compose\n${script('$DC -f /opt/other/compose.yaml up -d')}`,
     inProject,
@@ -570,6 +596,11 @@ const independentCases: Readonly<Record<string, readonly [string, readonly Conta
     'a',
   ],
   'all containers of a oneshot unit': [oneshot(startOrCreate('a'), 'docker start b'), bothOlder, ''],
+  'a database that has lost its policy while it was unclear': [
+    `#doubted a\n${oneshot('docker start a b')}`,
+    [older],
+    'a',
+  ],
   'a container that ExecStop= stops': [useDatabase + onStop('docker rm -f a'), [older], ''],
   'one of two containers of a oneshot unit': [oneshot(startOrCreate('a'), startOrCreate('b')), [older], 'a'],
 };

@@ -85,7 +85,7 @@ onShells('containers that may be the program or a database', (stage) => {
 
   it('a container that exits during a stop without an engine shows nothing about the others', async () => {
     await define({
-      ExecStop: command('/bin/true'),
+      ExecStop: command('/opt/docker/notify'),
       'on-stop': `${exit('database')}; echo inactive >ActiveState`,
     });
     await untilInDoubt();
@@ -101,6 +101,30 @@ onShells('containers that may be the program or a database', (stage) => {
     await stopByHand('program');
     assert.equal(await stop(), 'done');
     assert.deepEqual(await policies(), ['no', 'no']);
+  });
+
+  it('a job that came and went shows nothing about the others', async () => {
+    await define({ ExecStop: command('/bin/sh -c docker stop $MISSPELT || true') });
+    await untilInDoubt();
+    await stage().put(`root/containers/${idOf('job')}`, `${listed('job', 5000079, 'no')}\n`);
+    await stage().put('root/proc/5000079/stat', '5000079 (work) S 76\n');
+    await stage().put('root/proc/5000079/cgroup', `0::/system.slice/docker-${idOf('job')}.scope\n`);
+    await stage().uptime(1031);
+    const unclear = () => stage().get(`root/var/lib/understudy/${group}/unclear-containers/${bot}`);
+    await until('the job is seen', async () => (await probe()) && (await unclear())?.includes('job'));
+    await rm(join(stage().root, 'containers', idOf('job')));
+    assert.match(await stop(), /^unknown .* left running: database, program\./);
+  });
+
+  it("the unit's stop at a shutdown settles the doubt without a controller", async () => {
+    await define(stopsProgram('inactive'));
+    await untilInDoubt();
+    await stopByHand('program');
+    await stage().unit(bot, 'inactive');
+    await stage().put(`root/etc/understudy/${group}.conf`, `unit ${bot}\n`);
+    await stage().run(['take-policies', group]);
+    assert.equal(await stage().get(`root/var/lib/understudy/${group}/unclear-containers/${bot}`), undefined);
+    assert.deepEqual(await policies(), ['no', 'always']);
   });
 
   it('the doubt outlasts a power loss, since the engine starts those containers again', async () => {
