@@ -63,8 +63,13 @@ export const thisMachine = 'this machine';
 export const changeDocuments = (changes: readonly Listed[]): object[] =>
   changes.map(({ on, summary, details = [] }) => ({ on, summary, details }));
 
-/** Appends advice, which says what is left for the operator to do, to the outcome's text and JSON. */
-export function withAdvice(outcome: CommandOutcome, more: string | undefined): CommandOutcome {
+/** Appends advice, which says what is left for the operator to do, to the outcome's text and JSON, unless it is there. */
+export function withAdvice(outcome: CommandOutcome, added: string | undefined): CommandOutcome {
+  const given = String(outcome.document.advice ?? '').split('\n');
+  const more = added
+    ?.split('\n')
+    .filter((line) => line === '' || !given.includes(line))
+    .join('\n');
   if (!more) return outcome;
   const advice = [outcome.document.advice ?? [], more].flat().join('\n');
   return { ...outcome, text: `${outcome.text}\n${more}`, document: { ...outcome.document, advice } };
@@ -79,7 +84,7 @@ async function reviewChanges(
   const isVerbose = flags.verbose === true;
   terminal.out(`\n${(isVerbose ? fullList(changes) : summaryList(changes)).join('\n')}\n`);
   const impact = changes.some(({ isDisruptive }) => isDisruptive)
-    ? 'This may move the primary or stop a program, as listed above.'
+    ? 'These changes may move the primary or stop a program.'
     : 'Redis and the working programs are not restarted.';
   terminal.out(`${impact}${isVerbose ? '' : ' For details, add --verbose.'}\n`);
   const stop = (code: ExitCode, outcome: string, text: string): CommandOutcome => ({

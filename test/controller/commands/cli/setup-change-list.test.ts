@@ -43,7 +43,7 @@ test('setup lists a change once for all its machines, and keeps costs and warnin
       'On a:',
       '  - Stop',
       '      bot.service',
-      'This may move the primary or stop a program, as listed above. For details, add --verbose.',
+      'These changes may move the primary or stop a program. For details, add --verbose.',
       'Making 4 changes.',
       'b: warning: check SELinux',
     ],
