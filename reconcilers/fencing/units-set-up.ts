@@ -31,9 +31,16 @@ export function recordedState(unit: UnitView): string {
   return unit.isUncontained === true ? uncontainedState : unit.state;
 }
 
+const outlastsHost = ({ state }: { state: string }): boolean =>
+  state === unmanagedState || state === uncontainedState;
+
 /** The units that status keeps for an unreachable host. */
 export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
-  before?.units?.filter(({ state }) => state === unmanagedState || state === uncontainedState);
+  before?.units?.filter(outlastsHost);
+
+/** True if status has a unit that it lists only while the node's host answers the controller. */
+export const showsAnsweringHost = (recorded: NodeStatus | undefined): boolean =>
+  recorded?.units?.some((unit) => !outlastsHost(unit)) === true;
 
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';

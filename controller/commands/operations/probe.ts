@@ -6,6 +6,7 @@ import { emptyMemory, type Memory, withNodeMemory } from '../../../reconcilers/f
 import { addressOf, type NodeObservation, type Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { instantOf, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { showsAnsweringHost } from '../../../reconcilers/fencing/units-set-up.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
@@ -52,7 +53,7 @@ const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
   unreachableHosts(view)
     .filter(({ redis }) => redis.state === 'answers')
     .map(({ name }) => name)
-    .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
+    .filter((name) => view.recorded.nodes?.some((node) => node.name === name && showsAnsweringHost(node)));
 
 /** True if this probe timed out on a host that the controller reaches, or seems slow while status is fully healthy. */
 const contradictsController = (view: GroupView): boolean =>
@@ -299,7 +300,7 @@ function hiddenNodes({ situation, recorded }: GroupView): string[] {
     const recordedNode = recorded.nodes?.find((node) => node.name === name);
     const isRedisHidden = recordedNode?.reachable === true && redis.state !== 'answers';
     const isHostHidden =
-      recordedNode?.units !== undefined && host.state !== 'answers' && host.state !== 'none';
+      showsAnsweringHost(recordedNode) && host.state !== 'answers' && host.state !== 'none';
     return isRedisHidden || isHostHidden ? [name] : [];
   });
 }

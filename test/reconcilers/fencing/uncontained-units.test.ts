@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { showsAnsweringHost } from '../../../reconcilers/fencing/units-set-up.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { isolate } from '../../support/world/events.ts';
@@ -17,6 +18,8 @@ test('a program whose container the watchdog cannot kill waits after a failover,
   await runLoop(group, 60);
   assert.deepEqual([group.status.currentPrimary, working()], ['b', [other]]);
   assert.match(group.condition('UnitsPlaced')?.message ?? '', /may still be running in a container on a/);
+  // Status keeps that unit for a, which must not keep confirm-off from accepting the node.
+  assert.deepEqual(group.status.nodes?.map(showsAnsweringHost), [false, true]);
   isolate(group.world, 'a', false);
   await runLoop(group, 10);
   assert.deepEqual(working(), units);

@@ -5,6 +5,7 @@ import {
 } from '../../../../crd/annotations.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { showsAnsweringHost } from '../../../../reconcilers/fencing/units-set-up.ts';
 import { needsPerson } from '../../../../reconcilers/notices/alert-record.ts';
 import { headlineOf } from '../../../../reconcilers/notices/headline.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
@@ -49,8 +50,7 @@ export async function answerCommand(
   const { group, status } = groupInForce({ group: access.group, status: (await access.record()).status });
   checkNode(group, node);
   const { epoch = 0, nodes = [] } = status;
-  // Status lists a node's units only while its host is reachable.
-  const isOn = nodes.some((one) => one.name === node && (one.reachable || one.units !== undefined));
+  const isOn = nodes.some((one) => one.name === node && (one.reachable || showsAnsweringHost(one)));
   const refuse = (reason: string, message: string) =>
     refused(`Refused, nothing changed: ${message}`, { node, reason, message });
   if (answer === 'confirm-off' && isOn && (await expectsController(access)))
