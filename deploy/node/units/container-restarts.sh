@@ -1,7 +1,7 @@
 # Restarts the containers of a working unit that have exited, and counts the restarts of its program
 # (docs/design/containers.md#restarts).
 #
-# Reads: $policies (restart-policies.sh), and $record (container-record.sh), whose file `restarts` has the line
+# Reads: $run, which only a node with systemd has, $policies (restart-policies.sh), and $record (container-record.sh), whose file `restarts` has the line
 #   "COUNT CODE STARTED FINISHED": how often the program was restarted in this run of the unit, and its last exit.
 
 # Sets $restarted to a line "ID 0 NAME" for each container that it has tried to start, and returns 1 if there is none.
@@ -23,6 +23,8 @@ $exited" "$2" working "$3" | grep '^[^#]' | grep -v ' group-redis$') || return 1
     # A container that still has its policy is left to the engine. One that never had any may be a one-off job.
     { [ "$pid $policy" = '0 no' ] && read_policy "$id" "$name" && ended=$(last_exit_of "$id"); } || continue
     [ "${policy%:*} ${ended%% *}" != 'on-failure 0' ] || continue
+    # systemd may have begun to stop the unit since it was asked, and that stop may be why the container has exited.
+    [ -z "${run-}" ] || [ "$(active_state)" = active ] || break
     ask_engine 3 start "$id" >/dev/null
     [ $is_down = no ] || program_exit=$ended
     restarted="$restarted$id 0 $name

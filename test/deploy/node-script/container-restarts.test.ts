@@ -96,6 +96,15 @@ onShells("a unit's exited containers", (stage) => {
     ['one that has its policy is left to the engine', 1, [{ name: 'a', policy: 'always' }], '', 'running'],
     ['one of an earlier run is left alone', 1, [{ name: 'a', taken: 'always', isOld: true }], '', 'running'],
   ];
+  it('one that a stop by hand has ended since systemd was asked is not restarted', async () => {
+    await define(0, [{ name: 'a', taken: 'always' }]);
+    const beginStop = `echo deactivating >"$root/../state/units/${bot}/ActiveState"`;
+    await stage().put('root/usr/bin/docker', engine.replace('*State.Status*)', `$& ${beginStop};`));
+    await track();
+    assert.equal(await stage().stateOf(bot), 'deactivating');
+    assert.equal(await started(), '');
+  });
+
   for (const [what, code, containers, restarted, state] of cases)
     it(what, async () => {
       await define(code, containers);
