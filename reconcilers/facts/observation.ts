@@ -285,6 +285,8 @@ export interface UnitView {
   readonly endedAs?: 'stopped' | 'failed';
   /** It may have a container that the host cannot kill, so an expired lease does not prove that it has stopped. */
   readonly isUncontained?: boolean;
+  /** The cause of `isUncontained` is that its host cannot tell the program's container from the others. */
+  readonly hasUnclearContainer?: boolean;
   /** Its main process runs only containers that lack UNDERSTUDY_GATE, so the program cannot wait at its gate. */
   readonly lacksGateVariable?: boolean;
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */

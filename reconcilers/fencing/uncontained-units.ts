@@ -2,8 +2,9 @@
 import { say } from '../facts/advice.ts';
 import { lastingError } from '../facts/causes/failed-commands.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { confirmOff } from '../facts/operator-command.ts';
-import { containerGuide } from '../facts/programs/container-faults.ts';
+import { containerGuide, nameTheContainer } from '../facts/programs/container-faults.ts';
 import { asSentence, paragraph, worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -43,3 +44,17 @@ export function whyUncontained(group: GroupFacts, node: NodeFacts): Finding | un
     more: `See ${containerGuide}.`,
   });
 }
+
+/** Finds the primary's programs that would wait for an operator if its machine were lost. */
+export const unclearContainers = ({ name, host, stopsInDoubt }: NodeFacts): Finding[] =>
+  unitsOn(host)
+    .filter((unit) => unit.hasUnclearContainer === true && !stopsInDoubt.includes(unit.name))
+    .map((unit) =>
+      worded({
+        reason: Reason.ContainerUnclear,
+        subject: `${name}/${unit.name}`,
+        fact: `It is unclear which container on ${name} is the program of ${unit.name}.`,
+        why: `If ${name} lost power, the program would not move, and the engine could start it again at the boot.`,
+        step: nameTheContainer,
+      }),
+    );

@@ -32,6 +32,15 @@ reasons:
       partly: stops a copy that starts on a standby
       left: "`systemctl disable`"
       ground: notBuilt
+  ContainerUnclear:
+    configFault: true
+    meaning: The host cannot tell [which container is a unit's program](programs.md#unclear-containers), so the program would wait after a power loss.
+    remedy: Add the line `ExecStop=-docker stop NAME` to the unit, and run `systemctl daemon-reload`.
+    advice: judgement
+    repaired:
+      partly: finds the container at the unit's next stop
+      left: the time until that stop
+      ground: unproved
   UnitUnguarded:
     title: A program has lost its guard
     configFault: true

@@ -20,6 +20,7 @@ import { hostProblem } from '../facts/why-unusable.ts';
 import { worded } from '../facts/wording.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasProvenLease } from '../fencing/lease.ts';
+import { unclearContainers } from '../fencing/uncontained-units.ts';
 import { withoutRedundant } from '../findings/causes.ts';
 import { unprovenStandby } from '../findings/left-faults.ts';
 import { isSameFinding } from '../findings/reported.ts';
@@ -325,6 +326,7 @@ const checks: readonly Checks<Failover>[] = [
   doesNotListen,
   ...temporaryGuards,
   anyStandby(cannotRunUnits),
+  thePrimary(({ node }) => unclearContainers(node)),
   anyStandby(eachUnit(whyNotRehearsed)),
   anyStandby(eachUnit(whyNotWarm)),
   anyStandby((place) => programsFail(place) ?? unprovenStandby(place.group, place.node)),

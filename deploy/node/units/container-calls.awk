@@ -33,7 +33,8 @@ function read_call(program,    at, is_compose, verb, c) {
   verb = at <= last ? word[at] : ""
   if (is_retry && verb !~ /^(run|create)$/) return
   if (phase == "#Stop" && source != "client") {
-    if (task == "stop_calls" && (verb ~ /^(stop|kill|rm|down)$/ || is_wrapper(verb))) print program, verb
+    if (task == "stop_calls" && (verb ~ /^(stop|kill|rm|down)$/ || is_wrapper(verb)))
+      print (is_compose ? "compose" : program), (script == "" ? words(at, last) : verb)
     match_stop(is_compose, verb, at)
     return
   }

@@ -26,7 +26,8 @@
 # do so, "unclear" if it may be a database, and "replaced" if a later run has started its successor.
 # "#program ID" marks what the main process itself runs, and the "#found" lines are the next call's input.
 # With task=first_call it prints the first command that runs something in a container instead, and with task=stop_calls
-# the stop commands that may end one. For task=stopped, see container-stopped.awk.
+# the stop commands that may end one, with their arguments if the unit file itself has them. For task=stopped, see
+# container-stopped.awk.
 
 BEGIN {
   # Seconds. Both clocks are cut to whole seconds.

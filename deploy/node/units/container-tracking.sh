@@ -94,14 +94,17 @@ track_unless_busy() { # SERVICE UNIT
 # UNIT is the service itself, or its timer.
 track_service() { # SERVICE UNIT
   local pids state=down id active main_pid began folder text variables ids real record policies engine_path group_redis
+  local unclear_file
   enter_record "$1"
   ! unit_processes "$real" || note_clients $pids
   read_commands "$1" || return 1
   [ "$real" = "$id" ] || { note "real-name-$1" "$id" && enter_record "$1"; }
   # A timer's job may restart containers that are not its own, so only its clients count. systemd forgets the start of
   # a stopped unit, while the record still needs it.
-  if [ "$1" = "$2" ] && { [ $began != 0 ] || [ ! -e "$record/declared" ]; }; then
-    note_declared $began "$folder" "$text" "$variables" "$ids"
+  # An edit of the stopped unit may name the container that was unclear.
+  ! { [ $began = 0 ] && has_had_unclear; } || began=$(awk '$1 == "#unit" { print $2 }' "$record/declared" 2>/dev/null)
+  if [ "$1" = "$2" ] && { [ "$began" != 0 ] || [ ! -e "$record/declared" ] || has_had_unclear; }; then
+    note_declared "${began:-0}" "$folder" "$text" "$variables" "$ids"
   fi
   [ -e "$record/open" ] || { note_unclear '' down 0; return 0; }
   is_ended "$active" || state=busy

@@ -39,9 +39,10 @@ note_unclear() { # FOUND STATE UPTIME
 }
 
 # For a unit that is down. An unclear container that has exited may be the program, so it loses its restart policy like
-# any stopped container of the unit. If the unit's own stop has ended it, it is the program, and the others are not.
+# any stopped container of the unit. If the unit's own stop has ended it, or names it, it is the program, and the others
+# are not.
 settle_unclear() { # LISTED
-  local unclear_file id name ended=''
+  local unclear_file id name calls ended=''
   has_had_unclear || return 0
   for id in $({ cut -d' ' -f3 "$unclear_file"; cut -d' ' -f1 "$record/seen"; } 2>/dev/null | sort -u); do
     case $1 in *"$id@;@"*) continue ;; esac
@@ -50,7 +51,16 @@ settle_unclear() { # LISTED
 }
     take_exited_policy "$id" || return 1
   done
-  [ -z "$ended" ] || ! has_stopped_through_engine || printf '%s' "$ended" >>"$record/history"
+  calls=$(awk -v task=stop_calls "$(container_owner)" "$record/declared")
+  { [ -n "$ended" ] && [ -n "$calls" ] && [ "$(active_state)" = inactive ]; } || ended=$(exited_among "$calls")
+  [ -z "$ended" ] || echo "$ended" >>"$record/history"
+}
+# Prints "#had NAME" for each exited container that a stop command names. container-owner.awk matches the running ones.
+exited_among() { # CALLS
+  local name
+  for name in $(printf '%s\n' "$1" | grep -v '^compose ' | cut -d' ' -f3- | tr ' ' '\n' | grep -Ex '[A-Za-z][A-Za-z0-9_.-]*'); do
+    [ "$(ask_engine 3 container inspect --format '{{.State.Running}}' "$name")" != false ] || echo "#had $name"
+  done
 }
 # Returns 1 if the container may still have its policy. One that has been removed has none.
 take_exited_policy() { # ID
@@ -60,16 +70,13 @@ take_exited_policy() { # ID
     gsub(/[^A-Za-z0-9_.-]/, "", $2); print $2, $4 ($19 > 0 ? ":" $19 : "") }')
   [ -z "$listed" ] || take_policy "$1" $listed 'unclear stopped'
 }
-# True if the unit's stop commands have an engine stop something, and have succeeded.
-has_stopped_through_engine() {
-  [ -n "$(awk -v task=stop_calls "$(container_owner)" "$record/declared")" ] && [ "$(active_state)" = inactive ]
-}
 active_state() { timeout 5 systemctl show --property=ActiveState -- "${record##*/}" | cut -d= -f2; }
 
 # Prints why the unit's stop is no proof, and the way out.
 tell_unclear() {
-  local unclear_file names
+  local unclear_file names engine _
   find_unclear_file
   names=$(awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $2 }' "$unclear_file")
-  echo "its program may be one of these containers, which were left running: $names. Stop all of them, wait until the program has started, and then start the others again"
+  read -r engine _ <"$record/client"
+  echo "it is unclear which container is its program. Still running: $names. Add the line ExecStop=-$engine stop NAME to that unit, with the name of the program's container. Then run systemctl daemon-reload on that node"
 }

@@ -27,6 +27,9 @@ export interface StoppedContainer {
 
 export const containerGuide = 'docs/programs.md#programs-in-containers';
 
+export const nameTheContainer =
+  "Add the line ExecStop=-docker stop NAME to that unit, with your engine and the name of the program's container. Then run systemctl daemon-reload there.";
+
 /** The cause of each fault and its remedy, in whole sentences. */
 export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {
   engine:
@@ -37,8 +40,7 @@ export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {
     'The unit uses "exec" in an existing container, so the program would wait instead of moving. Give it a container of its own.',
   redis:
     "It runs a Redis that may be the group's and is never stopped, so the program would wait instead of moving. If it is the group's, start it from another unit. Otherwise put it into the unit's slice.",
-  unclear:
-    "The unit's commands do not show which running container is the program and which is a database. The program would wait instead of moving if this node is lost, or if the unit's stop ends none of them. Add an ExecStop= that stops the program's container, with its name or Compose file written out.",
+  unclear: `The unit's commands do not show which running container is the program and which is a database, so the program would wait if this node is lost. ${nameTheContainer}`,
   script:
     'The installed node script cannot stop it, so the program could run on two nodes. Update that script.',
 };

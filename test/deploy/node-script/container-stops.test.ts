@@ -246,7 +246,7 @@ onShells("a unit's containers", (stage) => {
     await define(startsTwo, { MainPID: '0' });
     await untilRecorded('doubt');
     assert.deepEqual(await faults(), [`container ${bot} unclear`]);
-    assert.match(await stop(), /^unknown .* may be one of these containers, which were left running: bot\./);
+    assert.match(await stop(), /^unknown .* unclear which container is its program\. Still running: bot\./);
     assert.equal(await policy(), 'always');
   });
 

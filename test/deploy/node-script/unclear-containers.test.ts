@@ -23,6 +23,7 @@ case $* in
   ps*id=*) ls "\${id#id=}" ;;
   ps*--all*) ls ;;
   ps*) grep -L '@;@0@;@' * ;;
+  *Running*) grep -q "@/$id@;@0@" * && echo false ;;
   container*) shift 4; cat "$@" ;;
   update*) sed -i -E "s/@(always|no)@/@\${2#*=}@/" "$id" ;;
   stop*) shift 3; sed -i -E 's/@(50000[0-9]+)@/@0@/' "$@"; rm -r ../proc/5000077 ;;
@@ -80,7 +81,7 @@ onShells('containers that may be the program or a database', (stage) => {
   it('a stop that fails halfway shows nothing about the other containers', async () => {
     await define(stopsProgram('failed'));
     await untilInDoubt();
-    assert.match(await stop(), /^unknown .* left running: database\./);
+    assert.match(await stop(), /^unknown .* Still running: database\./);
   });
 
   it('a container that exits during a stop without an engine shows nothing about the others', async () => {
@@ -89,19 +90,40 @@ onShells('containers that may be the program or a database', (stage) => {
       'on-stop': `${exit('database')}; echo inactive >ActiveState`,
     });
     await untilInDoubt();
-    assert.match(await stop(), /^unknown .* left running: program\./);
+    assert.match(await stop(), /^unknown .* Still running: program\./);
   });
 
   it('after a stop that has ended nothing, the program waits until all of them are stopped by hand', async () => {
     await define({ ExecStop: command('/bin/sh -c docker stop $MISSPELT || true') });
     await untilInDoubt();
-    assert.match(await stop(), /^unknown .* left running: database, program\. Stop all of them/);
+    assert.match(
+      await stop(),
+      /^unknown .* Still running: database, program\. Add the line ExecStop=-docker stop NAME/,
+    );
     await stopByHand('database');
-    assert.match(await stop(), /^unknown .* left running: program\./);
+    assert.match(await stop(), /^unknown .* Still running: program\./);
     await stopByHand('program');
     assert.equal(await stop(), 'done');
     assert.deepEqual(await policies(), ['no', 'no']);
   });
+
+  for (const isRunning of [true, false])
+    it(`a line in ExecStop= ends the wait for a container that ${isRunning ? 'runs' : 'has exited'}`, async () => {
+      await define();
+      await untilInDoubt();
+      assert.match(await stop(), /^unknown/);
+      if (!isRunning) await stopByHand('program');
+      const ExecStop = command('docker stop program');
+      await stage().unit(bot, 'inactive', { ExecStop, InactiveExitTimestampMonotonic: '0' });
+      let uptime = 1000;
+      await until('the stop is a proof', async () => {
+        uptime += 31;
+        await stage().uptime(uptime);
+        return (await probe()) && (await stop()) === 'done';
+      });
+      assert.deepEqual(await policies(), ['no', 'always']);
+      assert.match((await stage().get(`root/containers/${idOf('program')}`)) ?? '', /@;@0@;@/);
+    });
 
   it('a job that came and went shows nothing about the others', async () => {
     await define({ ExecStop: command('/bin/sh -c docker stop $MISSPELT || true') });
@@ -113,7 +135,7 @@ onShells('containers that may be the program or a database', (stage) => {
     const unclear = () => stage().get(`root/var/lib/understudy/${group}/unclear-containers/${bot}`);
     await until('the job is seen', async () => (await probe()) && (await unclear())?.includes('job'));
     await rm(join(stage().root, 'containers', idOf('job')));
-    assert.match(await stop(), /^unknown .* left running: database, program\./);
+    assert.match(await stop(), /^unknown .* Still running: database, program\./);
   });
 
   it("the unit's stop at a shutdown settles the doubt without a controller", async () => {
@@ -133,7 +155,7 @@ onShells('containers that may be the program or a database', (stage) => {
     await rm(join(stage().root, 'run/understudy'), { recursive: true, maxRetries: 10 });
     await stage().unit(bot, 'inactive', { InactiveExitTimestampMonotonic: '0', 'on-stop': '' });
     const view = await probe();
-    assert.deepEqual([view?.state, view?.isUncontained], ['stopping', true]);
+    assert.deepEqual([view?.state, view?.isUncontained, view?.hasUnclearContainer], ['stopping', true, true]);
     assert.match(verdict(await stage().run(['start', group, '1', bot])), /earlier copy may still be running/);
   });
 

@@ -81,7 +81,7 @@ before(async () => {
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
   const units = bots.map((name) => `--unit ${name}.service`).join(' ');
   const said = await understudy(`setup ${nodes.join(' ')} --name bots ${units} --yes`);
-  assert.match(said, /is protected/);
+  assert.match(said, /is installed, and ct100 is primary/);
   assert.deepEqual(
     new Set(said.match(/\S+(?=\s+on\s+ct100\s+runs\s+a\s+container)/g)),
     new Set(['unclear.service']),
@@ -97,7 +97,7 @@ afterEach(async () => {
 after(() => lab.clean());
 
 test("a unit's own stop shows which container is its program", async () => {
-  await untilProtected();
+  assert.match(await understudy('status || :'), /unclear\s+which\s+container/);
   await understudy('hold unclear.service');
   assert.equal(await on(first, `docker inspect -f '${stateFormat}' unclear-prod`), 'false no');
   await understudy('release unclear.service');

@@ -114,6 +114,13 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
   ],
   ['a unit is missing there', 'ct101', unit({ state: 'unknownUnit' }), 'CandidateUnitMissing', /Install it/],
   [
+    "a program's container is unclear",
+    'ct100',
+    unit({ isUncontained: true, hasUnclearContainer: true }),
+    'ContainerUnclear',
+    /ExecStop=-docker stop NAME/,
+  ],
+  [
     'a unit is enabled at boot',
     'ct101',
     unit({ enabledAtBoot: true }),

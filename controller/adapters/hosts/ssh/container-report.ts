@@ -56,7 +56,10 @@ export function startedContainersIn(lines: readonly string[]): { unit: string; c
  * that is down counts as stopping while its program may still run.
  */
 export function withContainerDoubt(view: UnitView, doubt: string | undefined, isRunning = false): UnitView {
-  const marked = doubt === undefined ? view : { ...view, isUncontained: true };
+  const marked =
+    doubt === undefined
+      ? view
+      : { ...view, isUncontained: true, ...(doubt.startsWith('unclear ') && { hasUnclearContainer: true }) };
   if (mayRun(view) || (doubt === undefined && !isRunning)) return marked;
   return { ...marked, state: 'stopping', endedAs: view.state === 'failed' ? 'failed' : 'stopped' };
 }

@@ -58,9 +58,10 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
       : (index === 0 ? redisUnitView : programView)(name, own, uptime);
     const gate = gateStates.find((state) => lines.includes(`gate ${index} ${state}`));
     if (view === undefined) return view;
-    const doubt = lines.find((line) => line.startsWith(`container ${index} `));
-    const prefix = `restarted-container ${index} `;
-    const restarts = lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
+    const after = (prefix: string): string | undefined =>
+      lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
+    const doubt = after(`container ${index} `);
+    const restarts = after(`restarted-container ${index} `);
     return {
       ...withContainerDoubt(withContainerRestarts(view, restarts), doubt),
       ...(lines.includes(`gateless-container ${index}`) ? { lacksGateVariable: true } : {}),

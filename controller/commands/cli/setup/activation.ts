@@ -196,6 +196,8 @@ async function awaitFailoverReady(
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
       (isStandbyReady(spec, status) ||
+        // Only the operator can end this, and the outcome has the step.
+        isBlockedOnlyBy(status, [Reason.ContainerUnclear]) ||
         // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
         (spec.failover.leaseSeconds === 0 && isBlockedOnlyBy(status, Object.values(fenceFaults))))
     );
