@@ -1,6 +1,6 @@
 /** Holds back the programs whose containers may still run on another node, and says why. */
 import { say } from '../facts/advice.ts';
-import { lastingError } from '../facts/causes/failed-commands.ts';
+import { lastingError, unitsOfFailed } from '../facts/causes/failed-commands.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { confirmOff } from '../facts/operator-command.ts';
@@ -20,8 +20,11 @@ export function withoutStopsInDoubt(node: NodeFacts): NodeFacts {
 }
 
 /** Why a program that has ended on a reachable node starts nowhere. */
-export function whyStopInDoubt({ nodes, now }: GroupFacts): Finding | undefined {
-  const node = nodes.find(({ stopsInDoubt }) => stopsInDoubt.length > 0);
+export function whyStopInDoubt({ nodes, now, spec }: GroupFacts): Finding | undefined {
+  // The first stop asks the engine again, which usually ends the doubt. A paused group gets no stop.
+  const node = nodes.find((one) =>
+    spec.paused ? one.stopsInDoubt.length > 0 : unitsOfFailed(one, 'stopUnits', one.stopsInDoubt).length > 0,
+  );
   if (node === undefined) return undefined;
   const error = lastingError(node, 'stopUnits', now);
   return worded({

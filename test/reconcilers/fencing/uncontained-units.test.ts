@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { showsAnsweringHost } from '../../../reconcilers/fencing/units-set-up.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { endProcess } from '../../support/node/server.ts';
 import { isPastGate } from '../../support/node/unit.ts';
 import { isolate } from '../../support/world/events.ts';
@@ -67,4 +68,15 @@ test('a doubt on a standby is reported as a doubt, and not as a start by hand', 
   const said = JSON.stringify(group.status);
   assert.match(said, /that host cannot confirm that the program's container has ended/);
   assert.doesNotMatch(said, /was started on the standby|a start by hand/);
+});
+
+test('a doubt that the first stop ends is not reported', async () => {
+  const { group, unit, working } = await groupWithDoubt();
+  Object.assign(unit, { state: 'stopped' });
+  const { status, actions } = reconcile(await group.situation());
+  assert.ok(actions.some(({ kind }) => kind === 'stopUnits'));
+  assert.doesNotMatch(JSON.stringify(status), /may still be running/);
+  unit.leavesDoubt = false;
+  await runLoop(group, 10);
+  assert.deepEqual(working('a'), units);
 });
