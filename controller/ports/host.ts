@@ -143,6 +143,8 @@ export interface HostPort {
    * so callers repeat it instead of checking an outcome. Never rejects.
    */
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
+  /** From now on, a primary that restarts waits for this controller's check. It costs nothing if it is repeated. */
+  announceController?(): void;
   startHook?(): StartHook | undefined;
   /** When a program last touched a file there, or whether its URL answers now. */
   liveness?(source: HostSource): Promise<Reply<Liveness>>;

@@ -58,6 +58,9 @@ function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
       recordStart: async (record, epoch) => {
         if (refusal() === undefined) await inner.recordStart?.(record, epoch);
       },
+      announceController: () => {
+        if (refusal() === undefined) inner.announceController?.();
+      },
       startHook: () => {
         const hook = inner.startHook?.();
         return hook && { save: async (record, epoch) => refusal() ?? hook.save(record, epoch) };

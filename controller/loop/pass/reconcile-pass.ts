@@ -112,6 +112,9 @@ export async function reconcilePass(
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   // Status is recorded first, so pass its group ID on now: a new group's servers get resync guard and mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
+  // A busy controller may not have a pass without actions for many seconds.
+  if (situation.status.currentPrimary !== undefined)
+    for (const { host } of nodes.values()) host?.announceController?.();
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.
   const kept = keptLeases(stored, decision);

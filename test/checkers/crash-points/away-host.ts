@@ -25,7 +25,7 @@ function awayHost(inner: HostPort, isAway: () => boolean): HostPort {
   const lost = { kind: 'unknown', reason: 'OutcomeUnknown', message } as const satisfies Outcome;
   const reached = (): HostPort | undefined => (isAway() ? undefined : inner);
   return wrapPort(inner, {
-    direct: ['startHook', 'onChange', 'close'],
+    direct: ['announceController', 'startHook', 'onChange', 'close'],
     intercept: async (send) => (isAway() ? lost : send()),
     replaced: {
       observe: async (lease) => reached()?.observe(lease) ?? { state: 'silent' },

@@ -86,7 +86,7 @@ function hostThrough(
     between.effect(`host ${name} ${what}`, act);
   return wrapPort(inner, {
     // Every pass repeats recordStart without waiting for it, and a local host has no start hook.
-    direct: [...hostReads, 'recordStart', 'startHook'],
+    direct: [...hostReads, 'recordStart', 'announceController', 'startHook'],
     intercept: (send, method) => effect(method, send),
     replaced: {
       observe: async (lease?: LeaseOptions): Promise<HostView> => {

@@ -319,6 +319,14 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
+  announceController(): void {
+    if (this.#startRecord.hasAnnounced) return;
+    attempt(() => {
+      const hooked = this.#hookedUnit();
+      if (hooked !== undefined) this.#startRecord.announceController(hooked);
+    });
+  }
+
   /** Returns Redis's unit if it runs the server directly. Only then can the start hook choose the role it starts in. */
   #hookedUnit(): HookedUnit | undefined {
     const unit = this.#definitionOf(this.#options.redisUnit);

@@ -195,6 +195,9 @@ export class SshHost implements Required<HostPort> {
     return roleAtStartIn(result.reply.value);
   }
 
+  /** A node learns of the controller from its probes. */
+  announceController(): void {}
+
   async recordStart(record: StartRecord, epoch: number): Promise<void> {
     await this.#recorder?.keepCurrent(record, epoch);
   }

@@ -53,6 +53,10 @@ export class LocalStartRecord {
     this.#address = address;
   }
 
+  get hasAnnounced(): boolean {
+    return this.#pidFile !== undefined;
+  }
+
   /** Writes the record if it has changed; `unit` is not called otherwise. Never rejects: the next call retries. */
   store(
     // Memory use changes with every probe, and the hook reads it from the directives.

@@ -115,6 +115,15 @@ test('a primary starts closed while a controller lives, and a saved closed start
   assert.equal(await fence(), '0');
 });
 
+test('a primary restarts closed once a controller has announced itself, before any record is stored', async (context) => {
+  const { stage, host, fence, crash } = await supervised(context);
+  await startUnit(stage.directory, 'redis.service');
+  assert.equal(await fence(), '0');
+  host.announceController();
+  await crash();
+  assert.equal(await fence(), '1002');
+});
+
 test('a closed primary that no controller probes gets its recorded fence back', async (context) => {
   const { host, fence } = await supervised(context);
   await host.recordStart({ ...guarded, minReplicas: 1 }, 1);
