@@ -26,6 +26,14 @@ const followedElsewhere: Readonly<Record<string, readonly [file: string, line: s
     'statefulset redis --cascade=orphan',
   ],
   'node-removal.ts: systemctl enable --now': ['e2e/lab/crashing-containers.lab.ts', 'on(second, advice)'],
+  'container-faults.ts: systemctl daemon-reload': [
+    'e2e/lab/variable-containers.lab.ts',
+    "nameContainer('working'",
+  ],
+  'unclear-containers.sh: systemctl daemon-reload': [
+    'e2e/lab/variable-containers.lab.ts',
+    "nameContainer('waiting'",
+  ],
   'switched-off.ts: *': ['e2e/scenarios/cases/hosts.ts', "followAdviceOf('NodeFoundOff'"],
 };
 

@@ -10,7 +10,7 @@ import { TickLogs } from './tick-logs.ts';
 const lab = temporaryLab('variables');
 const [first, second, controller] = ['ct100', 'ct101', 'ct102'];
 const nodes = [first, second];
-const bots = ['joined', 'composed', 'sourced', 'unread', 'unclear'];
+const bots = ['joined', 'composed', 'unclear', 'working', 'waiting'];
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
 const understudy = (args: string): Promise<string> => on(controller, `exec 2>&1; understudy ${args}`);
 const logs = new TickLogs(lab, nodes, bots);
@@ -22,19 +22,19 @@ const startOrCreate = (variable: string, log: string): string =>
 const scripts = {
   joined: [startOrCreate('NAME', 'joined'), 'docker stop -t 0 "$NAME"'],
   composed: ['$COMPOSE up -d', '$COMPOSE stop -t 0'],
-  sourced: [
-    `. /etc/default/bots\n${startOrCreate('OTHER', 'sourced')}`,
-    '. /etc/default/bots\ndocker stop -t 0 "$OTHER"',
-  ],
-  unread: [`ID=$(echo unread-prod)\n${startOrCreate('ID', 'unread')}`, 'docker stop -t 0 unread-prod'],
+  working: [`ID=$(echo working-prod)\n${startOrCreate('ID', 'working')}`, ':'],
+  waiting: [`ID=$(echo waiting-prod)\n${startOrCreate('ID', 'waiting')}`, ':'],
   unclear: [
     `ID=$(echo unclear-prod)\n${startOrCreate('ID', 'unclear')}`,
     'docker stop -t 0 "$(echo unclear-prod)"',
   ],
 };
 const files = new Map([
-  ['/etc/default/bots', 'OTHER=sourced-prod'],
-  ['/opt/vars.sh', 'DB=database\nAPP=joined\nNAME="$APP-app"\nCOMPOSE="docker compose -f /opt/compose.yaml"'],
+  ['/etc/default/bots', 'APP=joined'],
+  [
+    '/opt/vars.sh',
+    'DB=database\n. /etc/default/bots\nNAME="$APP-app"\nCOMPOSE="docker compose -f /opt/compose.yaml"',
+  ],
   [
     '/opt/compose.yaml',
     'services:\n  bot: {image: bot, network_mode: host, restart: always, volumes: [/var/log/composed:/log]}',
@@ -84,32 +84,62 @@ before(async () => {
   assert.match(said, /is installed, and ct100 is primary/);
   assert.deepEqual(
     new Set(said.match(/\S+(?=\s+on\s+ct100\s+runs\s+a\s+container)/g)),
-    new Set(['unclear.service']),
+    new Set(['unclear.service', 'working.service', 'waiting.service']),
   );
 });
 afterEach(async () => {
-  await untilProtected();
   logs.assertNoOverlap();
-  assert.doesNotMatch(await understudy('events'), /may have run on both|may still be running/);
+  const events = await understudy('events');
+  assert.doesNotMatch(
+    events,
+    /may have run on both|(?<!waiting.service ended on ct100, but )may still be running/,
+  );
   for (const node of nodes)
     assert.equal(await on(node, `docker inspect -f '${stateFormat}' database`), 'true always');
 });
 after(() => lab.clean());
 
 test("a unit's own stop shows which container is its program", async () => {
-  assert.match(await understudy('status || :'), /unclear\s+which\s+container/);
   await understudy('hold unclear.service');
   assert.equal(await on(first, `docker inspect -f '${stateFormat}' unclear-prod`), 'false no');
   await understudy('release unclear.service');
   await logs.untilWorking(first);
 });
 
-test('the programs leave a node that loses its power, and do not come back when it boots', async () => {
+/** Waits until status gives the step after `fact`, and takes it. */
+async function nameContainer(name: string, fact: string): Promise<void> {
+  const step = new RegExp(`${fact}.*? Add the line (ExecStop=.*?) NAME .*? run (systemctl daemon-reload)`);
+  const [, line, reload] = await until(
+    'status has the step',
+    async () => step.exec((await understudy('status --verbose || :')).replace(/\s+/g, ' ')) ?? undefined,
+    { everyMs: 1_000, timeoutMs: 120_000 },
+  );
+  await on(first, `echo '${line} ${name}-prod' >>/etc/systemd/system/${name}.service; ${reload}`);
+}
+
+test('the step in status frees a program whose stop is in doubt', async () => {
+  await on(first, 'systemctl stop waiting');
+  await nameContainer('waiting', 'waiting.service has stopped, but it is unclear');
+  await until(
+    'the unit runs again',
+    async () => (await on(first, 'systemctl is-active waiting || :')) === 'active',
+    { everyMs: 1_000, timeoutMs: 120_000 },
+  );
+  await logs.untilWorking(first);
+});
+
+test('the step in status protects a working program whose container is unclear', async () => {
+  await nameContainer('working', 'is the program of working.service');
   await untilProtected();
+  assert.equal(await on(first, `docker inspect -f '${stateFormat}' working-prod`), 'true no');
+});
+
+test('the programs leave a node that loses its power, and do not come back when it boots', async () => {
   await logs.assertMoves(second, () => lab.kill(first));
   await lab.boot(first);
   await on(first, 'systemctl start docker');
   assert.equal(await on(first, "docker ps --format '{{.Names}}'"), 'database');
+  await untilProtected();
 });
 
 for (const [node, what] of [
@@ -118,4 +148,5 @@ for (const [node, what] of [
 ] as const)
   test(`the programs follow ${what}, and the database stays`, async () => {
     await logs.assertMoves(node, () => understudy(`switchover ${node}`));
+    await untilProtected();
   });
