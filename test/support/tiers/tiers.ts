@@ -114,6 +114,7 @@ const slow: readonly string[] = [
   'controller/{adapters/backup/preserved/stored-snapshots,commands/{cli/{answers,controller-view,slow-probe},git/repository}}',
   'controller/adapters/{hosts/ssh/{held-probes,ssh-host},secrets/{client-certificate,password-rotation},stores/file/request-files}',
   'deploy/node-script/{address-commands,await-successor,epochs,forced,full-disk,lease,rehearsal,serve,take-over,timers,units}',
+  'deploy/node-script/{container-stops,unclear-containers}',
   'deploy/redis-chart/{exporter,persistence,revision,sizes,values,written-values}',
   'deploy/pods/*',
   'e2e/servers/!(documented-acl)',
