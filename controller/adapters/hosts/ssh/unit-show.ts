@@ -168,9 +168,14 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
  */
 export function programView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const view = unitView(name, lines, uptime);
-  if (view === undefined || mayRun(view) || !/^[1-9]/.test(shownValue(lines, 'Job') ?? '')) return view;
-  const { endedSeconds: _earlierRun, ...queued } = view;
-  return { ...queued, state: 'starting', result: 'success', isQueued: true };
+  if (view === undefined) return undefined;
+  const { endedSeconds: _notOfThisRun, ...undated } = view;
+  if (!mayRun(view) && /^[1-9]/.test(shownValue(lines, 'Job') ?? ''))
+    return { ...undated, state: 'starting', result: 'success', isQueued: true };
+  // Such a main process only starts the program, and may have exited weeks before the unit stops.
+  const isLauncher =
+    shownValue(lines, 'RemainAfterExit') === 'yes' && shownValue(lines, 'ExecMainStatus') === '0';
+  return isLauncher ? undated : view;
 }
 
 const jobFacts = (

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseProbe } from '../../../../../controller/adapters/hosts/ssh/node-probe.ts';
-import { unitView } from '../../../../../controller/adapters/hosts/ssh/unit-show.ts';
+import { programView, unitView } from '../../../../../controller/adapters/hosts/ssh/unit-show.ts';
 import { shown } from './forced-node.ts';
 
 const view = (changes: Readonly<Record<string, string>>, uptime = 100) =>
@@ -27,6 +27,17 @@ for (const load of ['not-found', 'masked', 'bad-setting', 'error'])
     assert.equal(view({ ...down, LoadState: load })?.state, 'unknownUnit');
     assert.equal(view({ LoadState: load })?.state, 'running');
   });
+
+test('the exit of a start script does not date the end of a program that outlives it', () => {
+  const endedSeconds = (RemainAfterExit: string, ExecMainStatus: string) => {
+    const exit = { ...down, RemainAfterExit, ExecMainStatus, ExecMainExitTimestampMonotonic: '40000000' };
+    return programView('bot.service', shown('bot.service', exit), 100)?.endedSeconds;
+  };
+  assert.deepEqual(
+    [endedSeconds('yes', '0'), endedSeconds('yes', '1'), endedSeconds('no', '0')],
+    [undefined, 60, 60],
+  );
+});
 
 test('a unit that left processes behind can be started only by a script that kills them first', () => {
   assert.equal(view({ ...down, TasksCurrent: '1', Leftovers: 'yes' })?.endedAs, 'stopped');
