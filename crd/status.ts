@@ -221,6 +221,7 @@ const nodeFields = z.strictObject({
     .describe('Warm programs that have exited on this node before their gate, and are cold since'),
   outsideReplica: flag('It is a primary with a replica that is not in spec.nodes, or was when last seen'),
   redisOutsideUnit: flag('Its Redis is not run by spec.redis.unit, or was not when last seen'),
+  unitsAreStale: flag('Its host does not answer, and `units` lists those that may still run there'),
   addresses: addressesSchema.optional(),
   server: serverSchema.optional(),
   integrity: integritySchema.optional(),

@@ -31,16 +31,13 @@ export function recordedState(unit: UnitView): string {
   return unit.isUncontained === true ? uncontainedState : unit.state;
 }
 
-const outlastsHost = ({ state }: { state: string }): boolean =>
-  state === unmanagedState || state === uncontainedState;
-
 /** The units that status keeps for an unreachable host. */
 export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
-  before?.units?.filter(outlastsHost);
+  before?.units?.filter(({ state }) => state === unmanagedState || state === uncontainedState);
 
-/** True if status has a unit that it lists only while the node's host answers the controller. */
+/** True if status has the node's units from a host that answers the controller. */
 export const showsAnsweringHost = (recorded: NodeStatus | undefined): boolean =>
-  recorded?.units?.some((unit) => !outlastsHost(unit)) === true;
+  (recorded?.units ?? []).length > 0 && recorded?.unitsAreStale !== true;
 
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';

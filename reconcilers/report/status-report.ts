@@ -142,6 +142,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
   return group.nodes.map((node) => {
     const { name, redis, data, replica, recorded } = node;
     const priority = data?.priority ?? recorded?.replicaPriority;
+    const units = unitStates(node, group.now);
     return withFields<NodeStatus>(
       { name, role: data?.role ?? 'unknown', reachable: data !== undefined },
       {
@@ -149,7 +150,8 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
         linkStatus: replica?.link,
         lastIoSecondsAgo: replica?.lastIoSeconds,
         usedMemoryBytes: data?.usedMemoryBytes,
-        units: unitStates(node, group.now),
+        units,
+        unitsAreStale: (node.host.state !== 'answers' && (units ?? []).length > 0) || undefined,
         // Controllers that do not lead pass these two on to clients, also while the node is down.
         replicaPriority: priority === defaultReplicaPriority ? undefined : priority,
         unannounced: (data === undefined ? recorded?.unannounced : data.isUnannounced) || undefined,

@@ -4443,6 +4443,9 @@ spec:
                       redisOutsideUnit:
                         description: Its Redis is not run by spec.redis.unit, or was not when last seen
                         type: boolean
+                      unitsAreStale:
+                        description: Its host does not answer, and `units` lists those that may still run there
+                        type: boolean
                       addresses:
                         description: "Only in a group with host names: the addresses that replace them while DNS is silent"
                         type: object

@@ -26,6 +26,14 @@ test('a program whose container the watchdog cannot kill waits after a failover,
   assert.deepEqual(working(), units);
 });
 
+test('status shows that a host answers, even if the watchdog can kill none of its programs', async () => {
+  const group = await settledGroup(['a', 'b'], 5);
+  for (const name of units)
+    Object.assign(group.world.host('a').units.get(name) ?? {}, { isUncontained: true });
+  await runLoop(group, 2);
+  assert.deepEqual(group.status.nodes?.map(showsAnsweringHost), [true, true]);
+});
+
 async function groupWithDoubt() {
   const [inDoubt = '', other] = units;
   const group = await settledGroup(['a', 'b'], 5);
