@@ -26,8 +26,8 @@
 # do so, "unclear" if it may be a database, and "replaced" if a later run has started its successor.
 # "#program ID" marks what the main process itself runs, and the "#found" lines are the next call's input.
 # With task=first_call it prints the first command that runs something in a container instead, and with task=stop_calls
-# the stop commands that may end one, with their arguments if the unit file itself has them. For task=stopped, see
-# container-stopped.awk.
+# the stop commands that may end one, with their arguments if the unit file itself has them. With task=policy it
+# prints "NAME POLICY" if the first container has a restart policy. For task=stopped, see container-stopped.awk.
 
 BEGIN {
   # Seconds. Both clocks are cut to whole seconds.
@@ -73,6 +73,7 @@ NF > 0 {
 }
 
 END {
+  if (task == "policy") { if (count && policy[1] != "no") print name[1], policy[1]; exit }
   for (l = 1; l <= line_count; l++) {
     written[l] = lines[l]; lines[l] = expanded(scopes[l], lines[l], 4)
     # What a container gets as a variable, such as its database's name, says nothing about the unit's own.

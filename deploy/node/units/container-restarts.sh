@@ -1,8 +1,9 @@
 # Restarts the containers of a working unit that have exited, and counts the restarts of its program
 # (docs/design/containers.md#restarts).
 #
-# Reads: $run, which only a node with systemd has, $policies (restart-policies.sh), and $record (container-record.sh), whose file `restarts` has the line
-#   "COUNT CODE STARTED FINISHED": how often the program was restarted in this run of the unit, and its last exit.
+# Reads: $run, which only a node with systemd has, $policies (restart-policies.sh), and $record (container-record.sh),
+#   whose file `restarts` has the line "COUNT CODE STARTED FINISHED": how often the program was restarted in this run of
+#   the unit, and its last exit.
 
 # Sets $restarted to a line "ID 0 NAME" for each container that it has tried to start, and returns 1 if there is none.
 # Sets $program_exit to the last exit if nothing else of the unit was running.

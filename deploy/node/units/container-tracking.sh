@@ -99,18 +99,22 @@ track_service() { # SERVICE UNIT
   ! unit_processes "$real" || note_clients $pids
   read_commands "$1" || return 1
   [ "$real" = "$id" ] || { note "real-name-$1" "$id" && enter_record "$1"; }
-  # A timer's job may restart containers that are not its own, so only its clients count. systemd forgets the start of
-  # a stopped unit, while the record still needs it.
-  # An edit of the stopped unit may name the container that was unclear.
-  ! { [ $began = 0 ] && has_had_unclear; } || began=$(awk '$1 == "#unit" { print $2 }' "$record/declared" 2>/dev/null)
-  if [ "$1" = "$2" ] && { [ "$began" != 0 ] || [ ! -e "$record/declared" ] || has_had_unclear; }; then
-    note_declared "${began:-0}" "$folder" "$text" "$variables" "$ids"
-  fi
-  [ -e "$record/open" ] || { note_unclear '' down 0; return 0; }
+  # A timer's job may restart containers that are not its own, so only its clients count.
+  [ "$1" != "$2" ] || update_declared
+  [ -e "$record/open" ] || { forget_unclear; return 0; }
   is_ended "$active" || state=busy
   [ "$active" != active ] || state=working
   expect_own_redis
   with_record track_if_permitted $state "$2" "$main_pid"
+}
+# After read_commands. systemd forgets the start of a stopped unit, while the record still needs it. So a stopped unit's
+# commands are noted again only if an edit may have named the container that was unclear.
+update_declared() {
+  if [ "$began" = 0 ] && [ -e "$record/declared" ]; then
+    has_had_unclear || return 0
+    began=$(awk '$1 == "#unit" { print $2 }' "$record/declared")
+  fi
+  note_declared "${began:-0}" "$folder" "$text" "$variables" "$ids"
 }
 # A stop withdraws the permit before it waits for the record, so no container is restarted after it.
 track_if_permitted() { # STATE UNIT MAINPID

@@ -23,10 +23,15 @@ named_files() { # TEXT FOLDERS
   done
 }
 
-# True if the text reads the file in, as with `. /etc/default/bot` or `export $(cat .env)`.
-is_sourced() { # FILE TEXT
-  printf '%s\n' "$2" |
-    grep -Eq "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])([^;&|]*[/\"' <])?${1##*/}([\"' ;&|)\`]|\$)"
+# Prints those of the files that the text reads in, as with `. /etc/default/bot` or `export $(cat .env)`.
+sourced_among() { # TEXT FILE...
+  local words file
+  words=$(printf '%s\n' "$1" | grep -Eo "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])[^;&|]*" |
+    tr -cs 'A-Za-z0-9_./@+-' ' ')
+  shift
+  for file; do
+    case " $words " in *[/\ ]"${file##*/} "*) echo "$file" ;; esac
+  done
 }
 is_script() { case $1 in *.sh) ;; *) [ "$(head -c 2 "$root$1" | tr -d '\0')" = '#!' ] ;; esac; } # FILE
 # Prints the lines of the file that may assign a variable, each behind the mark.
@@ -37,17 +42,15 @@ tell_assignments() { # MARK FILE
 # Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME
 # PATH" precedes each. Of any other file that they source, only the variables follow, as "#sourced LINE".
 with_scripts() { # COMMAND FOLDER
-  local text="$1" more="$1" sourced='' folders="$2 /usr/local/bin" seen=' ' files file _
+  local text="$1" more="$1" others='' folders="$2 /usr/local/bin" seen=' ' files file _
   [ -n "$1" ] || return 0
   for _ in 1 2 3; do
     files=$(named_files "$more" "$folders") more=''
     for file in $files; do
       case $seen in *" $file "*) continue ;; esac
-      if ! is_script "$file"; then
-        ! is_sourced "$file" "$text" || sourced="$sourced $file"
-        continue
-      fi
-      seen="$seen$file " folders="$folders ${file%/*}"
+      seen="$seen$file "
+      is_script "$file" || { others="$others $file"; continue; }
+      folders="$folders ${file%/*}"
       more="$more
 $(echo "#script ${file##*/} $(readlink -f "$root$file")" &&
         head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
@@ -57,7 +60,8 @@ $(echo "#script ${file##*/} $(readlink -f "$root$file")" &&
 $more"
   done
   printf '%s\n' "$text"
-  for file in $sourced; do tell_assignments '#sourced' "$file"; done
+  [ -n "$others" ] || return 0
+  for file in $(sourced_among "$text" $others); do tell_assignments '#sourced' "$file"; done
 } 2>/dev/null
 
 # Prints a unit's text for container-owner.awk.
@@ -65,6 +69,9 @@ unit_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST EXECSTOP]
   echo '#Pre' && with_scripts "${3-}" "$1" && echo '#Main' && with_scripts "$2" "$1" &&
     echo '#Post' && with_scripts "${4-}" "$1" && echo '#Stop' && with_scripts "${5-}" "$1"
 }
+
+# Prints the state of the unit of $record. Unlike look_at, it does not exit if systemd is silent.
+active_state() { timeout 5 systemctl show --property=ActiveState -- "${record##*/}" | cut -d= -f2; }
 
 unit_properties=Id,ActiveState,MainPID,InactiveExitTimestampMonotonic,WorkingDirectory,Environment,EnvironmentFiles
 unit_properties=$unit_properties,ActiveEnterTimestampMonotonic,ExecMainExitTimestampMonotonic

@@ -17,6 +17,8 @@ read_doubt() {
   { read -r doubt <"$record/doubt" || read -r doubt <"$unclear_file"; } 2>/dev/null
 }
 
+forget_unclear() { ! has_had_unclear || rm -f "$unclear_file" "$record/seen"; }
+
 note_unclear() { # FOUND STATE UPTIME
   local unclear_file lines
   case $1 in *' unclear'*) find_unclear_file ;; *) has_had_unclear || return 0 ;; esac
@@ -66,11 +68,9 @@ exited_among() { # CALLS
 take_exited_policy() { # ID
   local listed
   listed=$(list_containers 3 --all --filter "id=$1") || return 1
-  listed=$(printf '%s\n' "$listed" | awk -F '@;@' '$4 ~ /^(always|unless-stopped|on-failure)$/ {
-    gsub(/[^A-Za-z0-9_.-]/, "", $2); print $2, $4 ($19 > 0 ? ":" $19 : "") }')
+  listed=$(printf '#container %s\n' "$listed" | awk -v task=policy "$(container_owner)")
   [ -z "$listed" ] || take_policy "$1" $listed 'unclear stopped'
 }
-active_state() { timeout 5 systemctl show --property=ActiveState -- "${record##*/}" | cut -d= -f2; }
 
 # Prints why the unit's stop is no proof, and the way out.
 tell_unclear() {
