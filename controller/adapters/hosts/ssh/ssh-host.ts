@@ -73,7 +73,7 @@ const commandSeconds = 3;
 const networkMs = 2_500;
 
 /** Controls a node's systemd host over SSH. The methods run verbs (subcommands) of deploy/understudy-node there. */
-export class SshHost implements Required<HostPort> {
+export class SshHost implements Required<Omit<HostPort, 'announceController'>> {
   readonly #options: SshHostOptions;
   readonly #connection: SshConnection;
   readonly #commands: NodeCommands;
@@ -194,9 +194,6 @@ export class SshHost implements Required<HostPort> {
     if ('state' in result || result.reply.kind !== 'done') return undefined;
     return roleAtStartIn(result.reply.value);
   }
-
-  /** A node learns of the controller from its probes. */
-  announceController(): void {}
 
   async recordStart(record: StartRecord, epoch: number): Promise<void> {
     await this.#recorder?.keepCurrent(record, epoch);
