@@ -20,10 +20,12 @@ export function withoutStopsInDoubt(node: NodeFacts): NodeFacts {
 }
 
 /** Why a program that has ended on a reachable node starts nowhere. */
-export function whyStopInDoubt({ nodes, now, spec }: GroupFacts): Finding | undefined {
-  // The first stop asks the engine again, which usually ends the doubt. A paused group gets no stop.
-  const node = nodes.find((one) =>
-    spec.paused ? one.stopsInDoubt.length > 0 : unitsOfFailed(one, 'stopUnits', one.stopsInDoubt).length > 0,
+export function whyStopInDoubt({ nodes, now, whyIdle }: GroupFacts): Finding | undefined {
+  // The first stop asks the engine again, which usually ends the doubt. An idle group gets no stop.
+  const node = nodes.find(
+    (one) =>
+      (whyIdle === undefined ? unitsOfFailed(one, 'stopUnits', one.stopsInDoubt) : one.stopsInDoubt).length >
+      0,
   );
   if (node === undefined) return undefined;
   const error = lastingError(node, 'stopUnits', now);

@@ -78,6 +78,13 @@ test('a doubt on a standby is reported as a doubt, and not as a start by hand', 
   assert.doesNotMatch(said, /was started on the standby|a start by hand/);
 });
 
+test('a doubt is reported at once if no controller runs, since no stop will end it', async () => {
+  const { group, unit } = await groupWithDoubt();
+  Object.assign(unit, { state: 'stopped' });
+  const { status } = reconcile({ ...(await group.situation()), isUnattended: true });
+  assert.match(JSON.stringify(status), /may still be running in a container there/);
+});
+
 test('a doubt that the first stop ends is not reported', async () => {
   const { group, unit, working } = await groupWithDoubt();
   Object.assign(unit, { state: 'stopped' });
