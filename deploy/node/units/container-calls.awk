@@ -33,7 +33,7 @@ function read_call(program,    at, is_compose, verb, c) {
   verb = at <= last ? word[at] : ""
   if (is_retry && verb !~ /^(run|create)$/) return
   if (phase == "#Stop" && source != "client") {
-    if (task == "stop_calls" && (verb ~ /^(stop|kill|rm|down)$/ || is_wrapper(verb)))
+    if (task == "stop_calls" && (verb ~ /^(stop|kill|rm|down)$/ || is_wrapper(verb)) && !only_signals(verb, at))
       print (is_compose ? "compose" : program), (script == "" ? words(at, last) : verb)
     match_stop(is_compose, verb, at)
     return

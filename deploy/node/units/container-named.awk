@@ -95,8 +95,9 @@ function match_stop(is_compose, verb, at,    c, start_text) {
   for (c = 1; c <= count; c++) if ((is_tied[c] || is_named[c]) && stops(is_compose, verb, at, c)) is_stopped[c] = 1
   text = start_text
 }
+function only_signals(verb, at) { return verb == "kill" && option(at + 1, "-s", "--signal") !~ /^((SIG)?(KILL|TERM|INT|QUIT)|9|15|2|3)?$/ }
 function stops(is_compose, verb, at, c) {
-  if (verb == "kill" && option(at + 1, "-s", "--signal") !~ /^((SIG)?(KILL|TERM|INT|QUIT)|9|15|2|3)?$/) return 0
+  if (only_signals(verb, at)) return 0
   if (!is_compose) return verb ~ /^(stop|kill|rm)$/ && has_argument(at, c)
   if (verb == "rm" ? words(at, last) !~ / (-[a-z]*s[a-z]*|--stop)( |$)/ : verb !~ /^(stop|kill|down)$/) return 0
   return is_service_of_call(verb, at, c) && is_project_certain(c)

@@ -27,16 +27,16 @@ named_files() { # TEXT FOLDERS
 sourced_among() { # TEXT FILE...
   local words file
   words=$(printf '%s\n' "$1" | grep -Eo "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])[^;&|]*" |
-    tr -cs 'A-Za-z0-9_./@+-' ' ')
+    tr -d "\"'" | tr '<`\t\n' '    ')
   shift
   for file; do
-    case " $words " in *[/\ ]"${file##*/} "*) echo "$file" ;; esac
+    case " $words " in *[/\ ]"${file##*/}"[\ \)]*) echo "$file" ;; esac
   done
 }
 is_script() { case $1 in *.sh) ;; *) [ "$(head -c 2 "$root$1" | tr -d '\0')" = '#!' ] ;; esac; } # FILE
 # Prints the lines of the file that may assign a variable, each behind the mark.
 tell_assignments() { # MARK FILE
-  { head -c 65536 "$root$2" && echo; } | tr -d '\0\r' | sed -n "s/^[[:space:]]*\([A-Za-z0-9_ ]*=\)/$1 \1/p"
+  { head -c 65536 "$root$2" && echo; } | tr -d '\0\r' | sed -n -e '/^[[:space:]]*#/d' -e "/=/s/^[[:space:]]*/$1 /p"
 } 2>/dev/null
 
 # Prints the command, and the scripts that it runs up to three levels deep, without comments. A line "#script NAME

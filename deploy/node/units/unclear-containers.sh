@@ -4,7 +4,7 @@
 # Only a systemd unit can be active without a process, so a local host has no such containers.
 #
 # Reads: $policies (restart-policies.sh), and $record (container-record.sh), whose file `seen` has a line
-#   "ID NAME UPTIME" for each such container that ran shortly before the unit's stop.
+#   "ID NAME UPTIME" for each such container. The UPTIME is 0 unless it ran shortly before the unit's stop.
 
 # Sets $unclear_file, which has a line "unclear NAME ID" for each. It outlasts a reboot, as their restart policies do.
 find_unclear_file() { unclear_file=${policies:+${policies%/*}}/unclear-containers/${record##*/}; }
@@ -31,12 +31,14 @@ note_unclear() { # FOUND STATE UPTIME
     mkdir -p "${unclear_file%/*}" && echo "$lines" >"$unclear_file.new" && sync "$unclear_file.new" &&
       mv -f "$unclear_file.new" "$unclear_file"
   fi
-  [ "$2" != down ] || { rm -f "$record/seen"; return; }
-  # An answer that was asked for just before the stop may already lack the program, so a line stays for a minute. A name
-  # that appears later is that of some job.
+  [ "$2$lines" != down ] || { rm -f "$record/seen"; return; }
+  # An answer that was asked for just before the stop may already lack the program, so a line keeps its time for a
+  # minute. A name that appears later is that of some job.
   { cat "$record/seen"; echo "$lines"; } 2>/dev/null | awk -v state="$2" -v now="$3" '
-    $1 == "unclear" { if (!has_earlier || $2 in line) line[$2] = $3 " " $2 " " now; next }
-    NF == 3 && (state != "working" || $3 > now - 60) { line[$2] = $0; has_earlier = 1 }
+    $1 == "unclear" { if (!has_earlier || $2 in line) line[$2] = $3 " " $2 " " (state == "down" ? 0 : now); next }
+    NF != 3 { next }
+    state == "down" || (state == "working" && $3 <= now - 60) { $3 = 0 }
+    { line[$2] = $0; has_earlier += $3 > 0 }
     END { for (name in line) print line[name] }' >"$record/seen.new" && mv -f "$record/seen.new" "$record/seen"
 }
 
@@ -48,7 +50,7 @@ settle_unclear() { # LISTED
   has_had_unclear || return 0
   for id in $({ cut -d' ' -f3 "$unclear_file"; cut -d' ' -f1 "$record/seen"; } 2>/dev/null | sort -u); do
     case $1 in *"$id@;@"*) continue ;; esac
-    name=$(awk -v id="$id" '$1 == id { print "#had", $2 }' "$record/seen" 2>/dev/null)
+    name=$(awk -v id="$id" '$1 == id && $3 > 0 { print "#had", $2 }' "$record/seen" 2>/dev/null)
     ended=$ended${name:+$name
 }
     take_exited_policy "$id" || return 1
@@ -58,10 +60,14 @@ settle_unclear() { # LISTED
   [ -z "$ended" ] || echo "$ended" >>"$record/history"
 }
 # Prints "#had NAME" for each exited container that a stop command names. container-owner.awk matches the running ones.
+# One that has succeeded without ever being unclear is some job.
 exited_among() { # CALLS
   local name
   for name in $(printf '%s\n' "$1" | grep -v '^compose ' | cut -d' ' -f3- | tr ' ' '\n' | grep -Ex '[A-Za-z][A-Za-z0-9_.-]*'); do
-    [ "$(ask_engine 3 container inspect --format '{{.State.Running}}' "$name")" != false ] || echo "#had $name"
+    case $(ask_engine 3 container inspect --format '{{.State.Running}} {{.State.ExitCode}}' "$name") in
+      'false 0') ! grep -Fqs " $name " "$unclear_file" "$record/seen" || echo "#had $name" ;;
+      false*) echo "#had $name" ;;
+    esac
   done
 }
 # Returns 1 if the container may still have its policy. One that has been removed has none.

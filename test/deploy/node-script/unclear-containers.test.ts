@@ -23,6 +23,7 @@ case $* in
   ps*id=*) ls "\${id#id=}" ;;
   ps*--all*) ls ;;
   ps*) grep -L '@;@0@;@' * ;;
+  *ExitCode*) grep -q "@/$id@;@0@" * && echo "false $(cat ../exit-code || echo 0)" ;;
   *Running*) grep -q "@/$id@;@0@" * && echo false ;;
   container*) shift 4; cat "$@" ;;
   update*) sed -i -E "s/@(always|no)@/@\${2#*=}@/" "$id" ;;
@@ -60,6 +61,7 @@ onShells('containers that may be the program or a database', (stage) => {
     const { stdout } = await stage().run(['observe', group, 'redis.service', bot]);
     return parseProbe(stdout.split('\n'), ['redis.service', bot])?.units[0];
   };
+  const unclear = () => stage().get(`root/var/lib/understudy/${group}/unclear-containers/${bot}`);
   const untilInDoubt = () => until('there is a doubt', async () => (await probe())?.isUncontained === true);
   const stop = async () => verdict(await stage().run(['stop', group, '1', bot]));
   const policies = () =>
@@ -125,6 +127,36 @@ onShells('containers that may be the program or a database', (stage) => {
       assert.match((await stage().get(`root/containers/${idOf('program')}`)) ?? '', /@;@0@;@/);
     });
 
+  for (const [what, line, code, answer] of [
+    ['a job that has finished', 'docker stop job', '0', /^unknown .* Still running: database, program\./],
+    ['a signal that ends nothing', 'docker kill -s HUP job', '1', /^unknown/],
+    ['a program that crashed before it was seen', 'docker stop job', '1', /^done/],
+  ] as const)
+    it(`an ExecStop= for ${what} ${answer.test('done') ? 'ends' : 'keeps'} the doubt`, async () => {
+      await stage().put(`root/containers/${idOf('job')}`, `${listed('job', 0, 'no')}\n`);
+      await stage().put('root/exit-code', code);
+      await define({ ExecStop: command(line) });
+      await untilInDoubt();
+      assert.match(await stop(), answer);
+    });
+
+  it("the unit's stop still shows the program after its container was down for minutes", async () => {
+    await define(stopsProgram('inactive'));
+    await untilInDoubt();
+    const untilListed = async (uptime: number, isListed: boolean) => {
+      await until('the host has asked the engine', async () => {
+        await stage().uptime(uptime++);
+        await probe();
+        return (await unclear())?.includes('program') === isListed;
+      });
+    };
+    await stopByHand('program');
+    await untilListed(1200, false);
+    await stage().put(`root/containers/${idOf('program')}`, `${listed('program', pids.program)}\n`);
+    await untilListed(1240, true);
+    assert.equal(await stop(), 'done');
+  });
+
   it('a job that came and went shows nothing about the others', async () => {
     await define({ ExecStop: command('/bin/sh -c docker stop $MISSPELT || true') });
     await untilInDoubt();
@@ -132,7 +164,6 @@ onShells('containers that may be the program or a database', (stage) => {
     await stage().put('root/proc/5000079/stat', '5000079 (work) S 76\n');
     await stage().put('root/proc/5000079/cgroup', `0::/system.slice/docker-${idOf('job')}.scope\n`);
     await stage().uptime(1031);
-    const unclear = () => stage().get(`root/var/lib/understudy/${group}/unclear-containers/${bot}`);
     await until('the job is seen', async () => (await probe()) && (await unclear())?.includes('job'));
     await rm(join(stage().root, 'containers', idOf('job')));
     assert.match(await stop(), /^unknown .* Still running: database, program\./);
@@ -171,5 +202,17 @@ onShells('containers that may be the program or a database', (stage) => {
       await until('a policy is taken', async () => (await probe()) && (await policies()).includes('no'));
       assert.deepEqual(await policies(), ['no', 'always']);
       assert.equal(await stop(), 'done');
+    });
+
+  for (const [what, source, content] of [
+    ['the name of the sourced file is composed', `cd /opt; . "./\${STAGE}.env"`, 'NAME=other'],
+    ['that name is the output of a command', 'cd /opt; . "$(cat stage).env"', 'NAME=other'],
+    ['a condition chooses the name', '. /opt/.env', 'NAME=other\n[ -e /etc/live ] && NAME=program'],
+  ] as const)
+    it(`the doubt stays if ${what}`, async () => {
+      await stage().put('root/opt/.env', content);
+      await define({ ExecStart: command(`/bin/sh -c ${source}; docker start $NAME`) });
+      await untilInDoubt();
+      assert.match(await stop(), /^unknown/);
     });
 });
