@@ -19,23 +19,35 @@ export function withoutStopsInDoubt(node: NodeFacts): NodeFacts {
   };
 }
 
-/** Why a program that has ended on a reachable node starts nowhere. */
-export function whyStopInDoubt({ nodes, now, whyIdle }: GroupFacts): Finding | undefined {
+/** Why a program that has ended on a reachable node starts nowhere, or may run beside the copy on another node. */
+export function whyStopInDoubt(group: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, stopsInDoubt } = node;
   // The first stop asks the engine again, which usually ends the doubt. An idle group gets no stop.
-  const node = nodes.find(
-    (one) =>
-      (whyIdle === undefined ? unitsOfFailed(one, 'stopUnits', one.stopsInDoubt) : one.stopsInDoubt).length >
-      0,
-  );
-  if (node === undefined) return undefined;
-  const error = lastingError(node, 'stopUnits', now);
+  const lasting = group.whyIdle === undefined ? unitsOfFailed(node, 'stopUnits', stopsInDoubt) : stopsInDoubt;
+  if (lasting.length === 0) return undefined;
+  const error = lastingError(node, 'stopUnits', group.now);
+  const more = paragraph(error && `The stop keeps failing: ${asSentence(error)}`, `See ${containerGuide}.`);
+  for (const other of othersThan(group.nodes, node).map(withoutStopsInDoubt)) {
+    const twice = stopsInDoubt.filter((unit) => other.activeUnits?.includes(unit));
+    if (twice.length > 0)
+      return worded({
+        reason: Reason.UnitsMisplaced,
+        fact: `${twice.join(', ')} may be running twice: on ${other.name}, and in a container on ${name}.`,
+        step: `Stop that container on ${name} now, if it runs.`,
+        more,
+      });
+  }
   return worded({
     reason: Reason.UnitsNotRunning,
-    fact: `${node.stopsInDoubt.join(', ')} ended on ${node.name}, but may still be running in a container there.`,
+    fact: `${stopsInDoubt.join(', ')} ended on ${name}, but may still be running in a container there.`,
     why: 'A start could make a second copy, so it waits until that end is confirmed.',
-    more: paragraph(error && `The stop keeps failing: ${asSentence(error)}`, `See ${containerGuide}.`),
+    more,
   });
 }
+
+/** What the operator must know who confirms that a node with such a container is off. */
+export const bootWarning = (node: string): string =>
+  `When ${node} boots, its engine may start a second copy, so keep ${node} off the network until you have stopped the program's container there.`;
 
 /** Why some programs do not start on `node`, whatever the other nodes' leases say. */
 export function whyUncontained(group: GroupFacts, node: NodeFacts): Finding | undefined {
@@ -46,7 +58,7 @@ export function whyUncontained(group: GroupFacts, node: NodeFacts): Finding | un
     fact: `${other.uncontainedUnits.join(', ')} may still be running in a container on ${other.name}.`,
     why: 'The watchdog there cannot kill that container, so the end of its lease proves nothing.',
     step: say`Bring that host back. Or make sure that ${other.name} is off, and run: ${confirmOff(group, other.name)}`,
-    more: `See ${containerGuide}.`,
+    more: `${bootWarning(other.name)} See ${containerGuide}.`,
   });
 }
 
@@ -59,7 +71,7 @@ export const unclearContainers = ({ name, host, stopsInDoubt }: NodeFacts): Find
         reason: Reason.ContainerUnclear,
         subject: `${name}/${unit.name}`,
         fact: `It is unclear which container on ${name} is the program of ${unit.name}.`,
-        why: `If ${name} lost power, the program would not move, and the engine could start it again at the boot.`,
+        why: `If ${name} lost power, the program would not move, and the engine could start it again at the boot. A switchover works only if the unit's stop ends that container.`,
         step: nameTheContainer,
       }),
     );

@@ -18,6 +18,7 @@ import { isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { onWall, pastInstantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { windowOpensAt } from '../facts/time/window-opening.ts';
 import { worded } from '../facts/wording.ts';
+import { whyStopInDoubt } from '../fencing/uncontained-units.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { hasExpired } from '../requests/accept.ts';
 import { lockedOutClients } from './client-access.ts';
@@ -155,6 +156,8 @@ const programsHaveLoaded: Check<Move> = ({ group, to, cause }) => {
 /** What needs an operator comes first, so that it is not found only after a wait. */
 const checks: readonly Check<Move>[] = [
   ({ group, from, to }) => lockedOutClients(group, from, to),
+  // The move would stop the other programs, and then roll back.
+  ({ group, from }) => whyStopInDoubt(group, from),
   // A drained node that was promoted for its data runs no programs, so the move away from it ends their outage.
   (move) =>
     isVacated(move.group, move.from)

@@ -111,7 +111,7 @@ export const catalogue = {
   "ConfigFileReadable": {"step":"Make it private to Redis, and run Redis with umask 007, since CONFIG REWRITE resets the mode."},
   "ConfigFileRewritten": {"severity":"info"},
   "UnitEnabledAtBoot": {"advice":"safe","configFault":true,"step":"Run systemctl disable UNIT on every node."},
-  "ContainerUnclear": {"advice":"judgement","configFault":true,"step":"Add the line ExecStop=-docker stop NAME to the unit, and run systemctl daemon-reload."},
+  "ContainerUnclear": {"advice":"judgement","configFault":true,"step":"Add the line ExecStop=-docker stop NAME to the unit on every node, and run systemctl daemon-reload."},
   "UnitUnguarded": {"title":"A program has lost its guard","advice":"safe","configFault":true},
   "RedisRestartsItself": {"step":"Set Restart=no on the Redis unit."},
   "RedisOutsideUnit": {"step":"Correct spec.redis.unit or spec.nodes[].redis.unit."},

@@ -35,7 +35,7 @@ reasons:
   ContainerUnclear:
     configFault: true
     meaning: The host cannot tell [which container is a unit's program](programs.md#unclear-containers), so the program would wait after a power loss.
-    remedy: Add the line `ExecStop=-docker stop NAME` to the unit, and run `systemctl daemon-reload`.
+    remedy: Add the line `ExecStop=-docker stop NAME` to the unit on every node, and run `systemctl daemon-reload`.
     advice: judgement
     repaired:
       partly: finds the container at the unit's next stop

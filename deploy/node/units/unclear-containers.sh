@@ -84,5 +84,5 @@ tell_unclear() {
   find_unclear_file
   names=$(awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $2 }' "$unclear_file")
   read -r engine _ <"$record/client"
-  echo "it is unclear which container is its program. Still running: $names. Add the line ExecStop=-$engine stop NAME to that unit, with the name of the program's container. Then run systemctl daemon-reload on that node"
+  echo "it is unclear which container is its program. Still running: $names. Add the line ExecStop=-$engine stop NAME to that unit on every node, with the name of the program's container. Then run systemctl daemon-reload on each"
 }

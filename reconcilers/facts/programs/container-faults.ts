@@ -28,7 +28,7 @@ export interface StoppedContainer {
 export const containerGuide = 'docs/programs.md#programs-in-containers';
 
 export const nameTheContainer =
-  "Add the line ExecStop=-docker stop NAME to that unit, with your engine and the name of the program's container. Then run systemctl daemon-reload there.";
+  "Add the line ExecStop=-docker stop NAME to that unit on every node, with your engine and the name of the program's container. Then run systemctl daemon-reload on each.";
 
 /** The cause of each fault and its remedy, in whole sentences. */
 export const containerCauses: Readonly<Record<StopFault['kind'], string>> = {

@@ -236,7 +236,10 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       message: `${hostProblem(name, host)}, so it is not known whether its units run.`,
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
-  const unstopped = whyUncontained(group, node) ?? whyStopInDoubt(group) ?? removedUnitFinding(group);
+  const unstopped =
+    whyUncontained(group, node) ??
+    firstAmong(group.nodes, (one) => whyStopInDoubt(group, one)) ??
+    removedUnitFinding(group);
   if (unstopped !== undefined) return unstopped;
   const oneshot = units.find(({ runsOnce }) => runsOnce === true);
   if (oneshot !== undefined) return oneshotFinding(name, oneshot.name);

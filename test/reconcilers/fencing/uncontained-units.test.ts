@@ -19,6 +19,7 @@ test('a program whose container the watchdog cannot kill waits after a failover,
   await runLoop(group, 60);
   assert.deepEqual([group.status.currentPrimary, working()], ['b', [other]]);
   assert.match(group.condition('UnitsPlaced')?.message ?? '', /may still be running in a container on a/);
+  assert.match(group.condition('UnitsPlaced')?.message ?? '', /keep a off the network/);
   // Status keeps that unit for a, which must not keep confirm-off from accepting the node.
   assert.deepEqual(group.status.nodes?.map(showsAnsweringHost), [false, true]);
   isolate(group.world, 'a', false);
@@ -76,6 +77,8 @@ test('a doubt on a standby is reported as a doubt, and not as a start by hand', 
   const said = JSON.stringify(group.status);
   assert.match(said, /that host cannot confirm that the program's container has ended/);
   assert.doesNotMatch(said, /was started on the standby|a start by hand/);
+  assert.equal(group.condition('UnitsPlaced')?.reason, 'UnitsMisplaced');
+  assert.match(said, /may be running twice: on a, and in a container on b\. Stop that container on b/);
 });
 
 test('a doubt is reported at once if no controller runs, since no stop will end it', async () => {
@@ -83,6 +86,16 @@ test('a doubt is reported at once if no controller runs, since no stop will end 
   Object.assign(unit, { state: 'stopped' });
   const { status } = reconcile({ ...(await group.situation()), isUnattended: true });
   assert.match(JSON.stringify(status), /may still be running in a container there/);
+});
+
+test('a switchover that a doubt has rolled back stops the other programs no second time', async () => {
+  const { group, unit, other, working } = await groupWithDoubt();
+  group.edit({ primary: 'b' });
+  await runLoop(group, 120);
+  assert.deepEqual([group.status.failedAttempt?.count, working('a')], [1, [other]]);
+  unit.leavesDoubt = false;
+  await runLoop(group, 30);
+  assert.deepEqual([group.status.currentPrimary, working('b')], ['b', units]);
 });
 
 test('a doubt that the first stop ends is not reported', async () => {

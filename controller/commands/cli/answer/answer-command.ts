@@ -5,6 +5,8 @@ import {
 } from '../../../../crd/annotations.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { groupInForce } from '../../../../reconcilers/facts/members.ts';
+import { uncontainedState } from '../../../../reconcilers/facts/programs/uncontained.ts';
+import { bootWarning } from '../../../../reconcilers/fencing/uncontained-units.ts';
 import { showsAnsweringHost } from '../../../../reconcilers/fencing/units-set-up.ts';
 import { needsPerson } from '../../../../reconcilers/notices/alert-record.ts';
 import { headlineOf } from '../../../../reconcilers/notices/headline.ts';
@@ -50,7 +52,8 @@ export async function answerCommand(
   const { group, status } = groupInForce({ group: access.group, status: (await access.record()).status });
   checkNode(group, node);
   const { epoch = 0, nodes = [] } = status;
-  const isOn = nodes.some((one) => one.name === node && (one.reachable || showsAnsweringHost(one)));
+  const recorded = nodes.find(({ name }) => name === node);
+  const isOn = recorded?.reachable === true || showsAnsweringHost(recorded);
   const refuse = (reason: string, message: string) =>
     refused(`Refused, nothing changed: ${message}`, { node, reason, message });
   if (answer === 'confirm-off' && isOn && (await expectsController(access)))
@@ -63,7 +66,9 @@ export async function answerCommand(
       'this answer was used once already, and no controller has cleared it yet. Start the controller, then run this again.',
     );
   await access.request(annotation, () => value);
-  const said = effect(node, group.spec.divergedData?.policy);
+  const mayBootTwice =
+    answer === 'confirm-off' && recorded?.units?.some(({ state }) => state === uncontainedState);
+  const said = effect(node, group.spec.divergedData?.policy) + (mayBootTwice ? ` ${bootWarning(node)}` : '');
   const mustWait = options.wait === true;
   const idleReason = (await whyPending(access)) ?? (mustWait ? undefined : await absenceNote(access));
   if (idleReason !== undefined) return (mustWait ? timedOut : done)(`${said} ${idleReason}`, { node, epoch });
