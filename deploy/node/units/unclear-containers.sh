@@ -28,7 +28,7 @@ note_unclear() { # FOUND STATE UPTIME
   if [ -z "$lines" ]; then
     rm -f "$unclear_file"
   elif [ "$lines" != "$(cat "$unclear_file" 2>/dev/null)" ]; then
-    mkdir -p "${unclear_file%/*}" && echo "$lines" >"$unclear_file.new" && sync "$unclear_file.new" &&
+    mkdir -p "${unclear_file%/*}" && echo "$lines" >"$unclear_file.new" && sync -d "$unclear_file.new" &&
       mv -f "$unclear_file.new" "$unclear_file"
   fi
   [ "$2$lines" != down ] || { rm -f "$record/seen"; return; }
