@@ -95,6 +95,8 @@ for (const appendonly of ['no', 'yes'] as const) {
     const { network, pods } = await groupOfPods(t, { primary: 0, appendonly });
     await writeEverywhere(pods[0], pods, 'copied');
     await isSaved(pods[1], /^replicaof 192/m);
+    // The group can fail over before its AOF is on.
+    if (appendonly === 'yes') for (const pod of pods) await isSaved(pod, /^appendonly yes/m);
     const namespace = 'staging';
     const copies = [
       await network.pod(0, { namespace }),
