@@ -50,7 +50,7 @@ $0 == "#oneshot" { is_oneshot = 1; next }
 $1 == "#ended" { ended_run = $2; next }
 $1 == "#no-process" { has_no_process = ended_run == "" || run_id != ended_run; commands_ended = boot + $2 / 100; next }
 $1 == "#variable" { note_unit_variable(substr($0, 11)); next }
-$1 == "#sourced" { note_assignments(phase == "#Stop" ? "stop" : "start", substr($0, 10)); next }
+$1 == "#sourced" { note_sourced(phase == "#Stop" ? "stop" : "start", substr($0, 10)); next }
 $1 == "#doubted" { was_doubted[$2] = 1; next }
 $1 == "#download" { download_began = boot + $2 / 100; download_seen = boot + $3; next }
 $1 == "#unit" { run_id = $2; unit_began = $2 == 0 ? 0 : boot + $2 / 100; unit_folder = $3; next }
@@ -76,8 +76,10 @@ END {
   if (task == "policy") { if (count && policy[1] != "no") print name[1], policy[1]; exit }
   for (l = 1; l <= line_count; l++) {
     written[l] = lines[l]; lines[l] = expanded(scopes[l], lines[l], 4)
-    # What a container gets as a variable, such as its database's name, says nothing about the unit's own.
     line_text = " " plain(lines[l])
+    # Both forms give a default.
+    gsub(/:=/, ":-", line_text)
+    # What a container gets as a variable, such as its database's name, says nothing about the unit's own.
     gsub(/ (-e|--env)[ =][A-Za-z0-9_]+=[^ ]*/, "", line_text)
     if (scopes[l] == "stop") stop_text = stop_text line_text
     else text = text line_text
@@ -167,7 +169,8 @@ function seconds_of(time,    part, year, month, days, zone) {
 # True if an argument is the container's name or ID. Of `exec`, the rest is the command, so only the first name counts.
 function names(at, c, only_first,    other) {
   for (; at <= last; at++) {
-    if (is_name(word[at], c) || (source != "client" && word[at] ~ /[$]/ && has_word(text, "= " name[c]))) return 1
+    if (is_name(word[at], c)) return 1
+    if (source != "client" && word[at] ~ /[$]/ && (has_word(text, "= " name[c]) || stands_for(word[at], c))) return 1
     for (other = 1; only_first && other <= count; other++) if (is_name(word[at], other)) return 0
   }
   return 0

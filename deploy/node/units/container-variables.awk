@@ -3,17 +3,29 @@
 # The start commands and the stop commands each have their own variables, in the SCOPE "start" or "stop". A variable
 # that gets two different values, or the output of a command, stays as it is written.
 
-function note_assignments(scope, line,    part, n, variable, value) {
+# With ONLY_DOUBTS, the line gives no variable a value.
+function note_assignments(scope, line, only_doubts,    part, n, variable, value) {
+  note_defaults(scope, line)
   for (n = split(line, part, /[;&|]+/); n > 0; n--) {
     value = part[n]
     sub(/^[ \t]*([^ ()=]+[)][ \t]*)?((then|else|do|export|readonly|local|declare|-[a-z]|[{])[ \t]+)*/, "", value)
     if (!match(value, /^[A-Za-z_][A-Za-z0-9_]*[+]?=/)) continue
     variable = substr(value, 1, RLENGTH - 1); value = substr(value, RLENGTH + 1)
     sub(/[ \t]+(#.*)?$/, "", value)
-    if (sub(/[+]$/, "", variable) || value ~ /`|[$][(]/) is_opaque[scope, variable] = 1
+    if (sub(/[+]$/, "", variable) || only_doubts || value ~ /`|[$][(]/) is_opaque[scope, variable] = 1
     else if (value ~ /^("[^"]*"|'[^']*'|[(][^()]*[)])$/) assign(scope, variable, substr(value, 2, length(value) - 2))
     else if (value ~ /^[^ \t"']*$/) assign(scope, variable, value)
     else is_opaque[scope, variable] = 1
+  }
+}
+# A sourced file's conditions are not read, so only an assignment at the start of a line counts.
+function note_sourced(scope, line) { note_assignments(scope, line, line !~ /^[A-Za-z0-9_ ]*=/) }
+# ${NAME:=default} may assign a variable that has no value yet.
+function note_defaults(scope, line,    variable) {
+  while (match(line, /[$][{][A-Za-z_][A-Za-z0-9_]*:?=/)) {
+    variable = substr(line, RSTART + 2, RLENGTH - 3); line = substr(line, RSTART + RLENGTH)
+    sub(/:$/, "", variable)
+    if (!((scope, variable) in values)) is_opaque[scope, variable] = 1
   }
 }
 # systemd takes the rest of the line as the value, with its spaces, and lets the last line win.

@@ -27,7 +27,7 @@ named_files() { # TEXT FOLDERS
 sourced_among() { # TEXT FILE...
   local words file
   words=$(printf '%s\n' "$1" | grep -Eo "(^|[;&|=[:space:]])((\\.|source) +|export +\"?[\$\`])[^;&|]*" |
-    tr -d "\"'" | tr '<`\t\n' '    ')
+    tr -d "\"'" | tr '<>`\t\n' '     ')
   shift
   for file; do
     case " $words " in *[/\ ]"${file##*/}"[\ \)]*) echo "$file" ;; esac

@@ -355,6 +355,16 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [{ ...a, since: 10 }, b],
     'a? b?',
   ],
+  'a name that a sourced file assigns only under a condition': [
+    `${withoutProcess('docker start "$NAME"')}\n#sourced [ -e /etc/other ] && NAME=b`,
+    [older, olderB],
+    'a? b?',
+  ],
+  'a name that has a default, and another value under a condition': [
+    withoutProcess(`: "\${NAME:=a}"`, 'if [ -e /etc/other ]; then', 'NAME=b', 'fi', 'docker start "$NAME"'),
+    [older, olderB],
+    'a? b?',
+  ],
   "another project's folder in a sourced file": [
     `${withoutProcess('cd /opt/bot', 'docker compose up -d')}\n#sourced DB_DIR=/opt/other`,
     [
