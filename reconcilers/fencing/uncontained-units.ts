@@ -47,7 +47,7 @@ export function whyStopInDoubt(group: GroupFacts, node: NodeFacts): Finding | un
 
 /** What the operator must know who confirms that a node with such a container is off. */
 export const bootWarning = (node: string): string =>
-  `When ${node} boots, its engine may start a second copy, so keep ${node} off the network until you have stopped the program's container there.`;
+  `If the program's container is on ${node} and has a restart policy, the next boot may start a second copy. In that case, keep ${node} off the network until you have stopped the container.`;
 
 /** Why some programs do not start on `node`, whatever the other nodes' leases say. */
 export function whyUncontained(group: GroupFacts, node: NodeFacts): Finding | undefined {

@@ -194,10 +194,14 @@ track_in_background() { # UNIT...
 
 # Call this before the units stop. Returns 0 if one of them may have a container.
 note_containers() { # UNIT...
-  local unit pids real record policies engine_path status=1
+  local unit pids real record policies engine_path doubt status=1
   has_engine || return 1
   for unit; do
     enter_record "$unit"
+    # A reboot clears the record, but not the doubt about an unclear container.
+    if [ ! -e "$record/open" ] && read_doubt; then
+      track_service "$unit" "$unit" >/dev/null 2>&1 || [ -e "$record/open" ] || unknown 'systemd does not answer'
+    fi
     ! unit_processes "$real" || note_clients $pids || unknown "cannot write to $run"
     [ ! -e "$record/open" ] || status=0
   done

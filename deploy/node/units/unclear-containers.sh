@@ -7,6 +7,7 @@
 #   "ID NAME UPTIME" for each such container. The UPTIME is 0 unless it ran shortly before the unit's stop.
 
 # Sets $unclear_file, which has a line "unclear NAME ID" for each. It outlasts a reboot, as their restart policies do.
+# "$unclear_file.ever" also has the lines of those that have exited since.
 find_unclear_file() { unclear_file=${policies:+${policies%/*}}/unclear-containers/${record##*/}; }
 has_had_unclear() { find_unclear_file && { [ -e "$unclear_file" ] || [ -s "$record/seen" ]; }; }
 
@@ -17,7 +18,7 @@ read_doubt() {
   { read -r doubt <"$record/doubt" || read -r doubt <"$unclear_file"; } 2>/dev/null
 }
 
-forget_unclear() { ! has_had_unclear || rm -f "$unclear_file" "$record/seen"; }
+forget_unclear() { ! has_had_unclear || rm -f "$unclear_file" "$unclear_file.ever" "$record/seen"; }
 
 note_unclear() { # FOUND STATE UPTIME
   local unclear_file lines
@@ -26,21 +27,23 @@ note_unclear() { # FOUND STATE UPTIME
   [ "$2" = down ] || case $(active_state) in inactive | failed) return 0 ;; esac
   lines=$(printf '%s\n' "$1" | awk '$4 == "unclear" { print $4, $3, $1 }' | sort)
   if [ -z "$lines" ]; then
-    rm -f "$unclear_file"
+    rm -f "$unclear_file" "$unclear_file.ever"
   elif [ "$lines" != "$(cat "$unclear_file" 2>/dev/null)" ]; then
-    mkdir -p "${unclear_file%/*}" && echo "$lines" >"$unclear_file.new" && sync -d "$unclear_file.new" &&
-      mv -f "$unclear_file.new" "$unclear_file"
+    # The number is limited, since each job without a name gets a new one.
+    { cat "$unclear_file.ever" 2>/dev/null; echo "$lines"; } | awk '!has[$2]++ && ++n <= 100' | save_list "$unclear_file.ever"
+    echo "$lines" | save_list "$unclear_file"
   fi
-  [ "$2$lines" != down ] || { rm -f "$record/seen"; return; }
+  [ "$2" != down ] || { rm -f "$record/seen"; return; }
   # An answer that was asked for just before the stop may already lack the program, so a line keeps its time for a
   # minute. A name that appears later is that of some job.
   { cat "$record/seen"; echo "$lines"; } 2>/dev/null | awk -v state="$2" -v now="$3" '
-    $1 == "unclear" { if (!has_earlier || $2 in line) line[$2] = $3 " " $2 " " (state == "down" ? 0 : now); next }
+    $1 == "unclear" { if (!has_earlier || $2 in line) line[$2] = $3 " " $2 " " now; next }
     NF != 3 { next }
-    state == "down" || (state == "working" && $3 <= now - 60) { $3 = 0 }
+    state == "working" && $3 <= now - 60 { $3 = 0 }
     { line[$2] = $0; has_earlier += $3 > 0 }
     END { for (name in line) print line[name] }' >"$record/seen.new" && mv -f "$record/seen.new" "$record/seen"
 }
+save_list() { mkdir -p "${1%/*}" && cat >"$1.new" && sync -d "$1.new" && mv -f "$1.new" "$1"; } # FILE
 
 # For a unit that is down. An unclear container that has exited may be the program, so it loses its restart policy like
 # any stopped container of the unit. If the unit's own stop has ended it, or names it, it is the program, and the others
@@ -65,7 +68,7 @@ exited_among() { # CALLS
   local name
   for name in $(printf '%s\n' "$1" | grep -v '^compose ' | cut -d' ' -f3- | tr ' ' '\n' | grep -Ex '[A-Za-z][A-Za-z0-9_.-]*'); do
     case $(ask_engine 3 container inspect --format '{{.State.Running}} {{.State.ExitCode}}' "$name") in
-      'false 0') ! grep -Fqs " $name " "$unclear_file" "$record/seen" || echo "#had $name" ;;
+      'false 0') ! grep -Fqs " $name " "$unclear_file.ever" || echo "#had $name" ;;
       false*) echo "#had $name" ;;
     esac
   done

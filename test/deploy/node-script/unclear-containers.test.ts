@@ -72,6 +72,17 @@ onShells('containers that may be the program or a database', (stage) => {
     );
   const stopByHand = (name: string) => stage().put(`root/containers/${idOf(name)}`, `${listed(name, 0)}\n`);
 
+  async function untilNamingFrees(): Promise<void> {
+    const ExecStop = command('docker stop program');
+    await stage().unit(bot, 'inactive', { ExecStop, InactiveExitTimestampMonotonic: '0' });
+    let uptime = 1000;
+    await until('the stop is a proof', async () => {
+      uptime += 31;
+      await stage().uptime(uptime);
+      return (await probe()) && (await stop()) === 'done';
+    });
+  }
+
   it("the container that the unit's stop ends is its program, and loses its restart policy", async () => {
     await define(stopsProgram('inactive'));
     await untilInDoubt();
@@ -115,17 +126,21 @@ onShells('containers that may be the program or a database', (stage) => {
       await untilInDoubt();
       assert.match(await stop(), /^unknown/);
       if (!isRunning) await stopByHand('program');
-      const ExecStop = command('docker stop program');
-      await stage().unit(bot, 'inactive', { ExecStop, InactiveExitTimestampMonotonic: '0' });
-      let uptime = 1000;
-      await until('the stop is a proof', async () => {
-        uptime += 31;
-        await stage().uptime(uptime);
-        return (await probe()) && (await stop()) === 'done';
-      });
+      await untilNamingFrees();
       assert.deepEqual(await policies(), ['no', 'always']);
       assert.match((await stage().get(`root/containers/${idOf('program')}`)) ?? '', /@;@0@;@/);
     });
+
+  it('a line in ExecStop= ends the wait for a container that did not come back after a reboot', async () => {
+    await define();
+    await untilInDoubt();
+    await stopByHand('program');
+    assert.match(await stop(), /^unknown .* Still running: database\./);
+    await rm(join(stage().root, 'run/understudy'), { recursive: true, maxRetries: 10 });
+    await stage().unit(bot, 'inactive', { InactiveExitTimestampMonotonic: '0' });
+    assert.match(await stop(), /^unknown .* Still running: database\./);
+    await untilNamingFrees();
+  });
 
   for (const [what, line, code, answer] of [
     ['a job that has finished', 'docker stop job', '0', /^unknown .* Still running: database, program\./],
@@ -192,7 +207,7 @@ onShells('containers that may be the program or a database', (stage) => {
 
   for (const [what, start, properties] of [
     ['EnvironmentFile=', '', { EnvironmentFiles: '/etc/bot.env (ignore_errors=no)' }],
-    ['a file that the script sources', '. /etc/bot.env;', {}],
+    ['a file that the script sources', '. /etc/bot.env>/dev/null;', {}],
     ['a file that the script exports', 'export $(grep -v ^# /etc/bot.env | xargs);', {}],
     ['Environment=', '', { Environment: '"GREETING=a NAME=other" NAME=program' }],
   ] as const)
