@@ -45,7 +45,7 @@ as_root() {
 
 apt_install() {
   quietly as_root apt-get update -qq &&
-    quietly as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@"
+    quietly as_root env DEBIAN_FRONTEND=noninteractive apt-get install -o DPkg::Lock::Timeout=300 -y -qq --no-install-recommends "$@"
 }
 
 debian_package() { # PACKAGE [REASON]
