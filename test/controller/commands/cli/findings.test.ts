@@ -75,11 +75,11 @@ test('status, doctor, the web UI, metrics and notifications show the same findin
   const textOf = ({ words }: { words: readonly { text: string }[] }) =>
     words.map(({ text }) => text).join('');
   // The worst finding stands in the banner, and is not listed again.
-  const manual = findings.find(({ reason }) => reason === 'FailoverIsManual') ?? assert.fail();
-  assert.deepEqual(headlines.map(textOf), [`a is primary, but a failover is at risk. ${manual.message}`]);
+  const worst = findings.find(({ reason }) => reason === 'HeartbeatUnreadable') ?? assert.fail();
+  assert.deepEqual(headlines.map(textOf), [`a is primary. ${worst.message}`]);
   assert.deepEqual(
     problems.map(textOf),
-    findings.filter((one) => one !== manual).map(({ message }) => message),
+    findings.filter((one) => one !== worst).map(({ message }) => message),
   );
   const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
   const series = [...metrics.matchAll(/^understudy_finding\{.*reason="(\w+)",subject="([^"]+)"/gm)];
