@@ -3,7 +3,7 @@
 
 # Sets is_unclear for the containers that may be either the unit's program or a database.
 function own_older_containers(    c, n, is_certain) {
-  for (c = 1; c <= count; c++) if (is_stopped[c] && is_candidate_program(c)) owned[id[c]] = 1
+  for (c = 1; c <= count; c++) if ((is_stopped[c] || is_successor(c)) && is_candidate_program(c)) owned[id[c]] = 1
   for (n = 1; has_no_process && n <= launches; n++)
     if (launches_own(n)) for (c = 1; c <= count; c++) if (is_tied_by(n, c) && is_candidate_program(c)) owned[id[c]] = 1
   if (has_no_process && has_unread_launch && !is_program_known()) own_newcomer()
@@ -34,10 +34,12 @@ function is_candidate_program(c) {
   if (pid[c] == 0 || !(is_tied[c] || is_named[c]) || id[c] in is_elsewhere || id[c] in taken) return 0
   return (is_stopped[c] || !(name[c] in independent)) && foreign_redis(c) != "group-redis"
 }
+# True if it has the name of a container of the unit. The check of the stopped containers has the names of all units.
+function is_successor(c) { return task != "stopped" && has_no_process && name[c] in had }
 function is_program_known(    c, known) {
   for (c = 1; c <= count; c++) if (is_own(c)) return 1
-  # The check of the stopped containers has the names of all units.
-  if (task != "stopped") for (known in had) return 1
+  # After a restart of the unit, its program may have another name.
+  if (task != "stopped") for (known in had) if (had[known] == "" || had[known] == run_id) return 1
   return 0
 }
 function is_tied_by(n, c) { return (n, c) in launched && launched[n, c] }

@@ -6,7 +6,7 @@
 #   #elsewhere ID                       a container whose process is not on this machine
 #   ...                                 the lines of container-redis.awk
 #   #unclear NAME ID                    a container that may be its program (unclear-containers.sh)
-#   #had NAME                           a container that the unit has had since it was last down
+#   #had NAME [BEGAN]                   a container that the unit has had since it was last down, and in which run
 #   #independent NAME                   one that has run without the unit (container-stopped.awk)
 #   #doubted NAME                       one that has lost its restart policy while it was unclear
 #   #first-check                        nothing is known yet of which those are
@@ -42,7 +42,7 @@ $1 == "#unclear" { was_unclear[$3] = 1; next }
 $1 == "#own" { if (NF > 5) earlier_execs[$2] = $6; else if ($5 != "unclear") recorded[$2] = 1; next }
 $1 == "#taken" { if (NF < 6 && $5 != "unclear") taken[$2] = 1; next }
 $1 == "#elsewhere" { is_elsewhere[$2] = 1; next }
-$1 == "#had" { had[$2] = 1; next }
+$1 == "#had" { had[$2] = $3; next }
 $1 == "#independent" { independent[$2] = 1; next }
 $1 == "#found" { found_at[$2] = $3; next }
 $1 == "#first-check" { is_first_check = 1; next }

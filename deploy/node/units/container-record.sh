@@ -146,11 +146,12 @@ match_containers() { # LISTED COMMANDS STATE [MAINPID]
 }
 # The number of names is limited, since each container without a name gets a new one.
 note_history() { # FOUND COMMANDS UPTIME
-  { cat "$record/history"; printf '%s\n' "$1" "$2"; } 2>/dev/null | awk -v now="$3" '
+  { cat "$record/history"; head -n 1 "$record/declared"; printf '%s\n' "$1" "$2"; } 2>/dev/null | awk -v now="$3" '
+    $1 == "#unit" { run = $2 }
     $1 == "#had" { line[$2] = $0; names++ }
     $1 == "#download" || $1 == "#ended" { line[$1] = $0 }
     $1 == "#client" && / (pull|build|run|up)( |$)/ { line["#download"] = "#download " $2 " " now }
-    /^[0-9a-f]/ && $4 != "shared" && $4 != "unclear" && names < 100 { line[$3] = "#had " $3 }
+    /^[0-9a-f]/ && $4 != "shared" && $4 != "unclear" && (names < 100 || $3 in line) { line[$3] = "#had " $3 " " run }
     END { for (key in line) print line[key] }' >"$record/history.new" && mv -f "$record/history.new" "$record/history"
 }
 # For a unit behind its shut gate, after track_containers. Only the containers of the main process are evidence: beside

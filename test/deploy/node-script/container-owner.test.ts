@@ -169,6 +169,21 @@ const cases: Readonly<Record<string, readonly [string, readonly Container[], str
     [older],
     '',
   ],
+  'an unread name, and a program that was created again by hand': [
+    `#had a 1\n${withoutProcess('docker start "$1"')}`,
+    [{ ...a, since: -5 }, olderB],
+    'a',
+  ],
+  'an unread name, and a program of an earlier run that has gone': [
+    `#had c 1\n${withoutProcess('docker start "$1"')}`,
+    [{ ...a, since: -5 }, olderB],
+    'a? b?',
+  ],
+  'an unread name, and a program of this run that has gone': [
+    `#had c ${began * 100}\n${withoutProcess('docker start "$1"')}`,
+    [olderB],
+    '',
+  ],
   'an independent database, and no process': [
     `#independent a\n${withoutProcess(startOrCreate('a'), startOrCreate('b'))}`,
     [older],

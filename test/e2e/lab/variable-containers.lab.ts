@@ -134,6 +134,16 @@ test('the step in status protects a working program whose container is unclear',
   assert.equal(await on(first, `docker inspect -f '${stateFormat}' working-prod`), 'true no');
 });
 
+test('a container that is created again by hand is still the program', async () => {
+  await on(first, 'docker rm -f unclear-prod; sh /opt/start-unclear.sh');
+  await until(
+    'it has lost its restart policy',
+    async () => (await on(first, `docker inspect -f '${stateFormat}' unclear-prod`)) === 'true no',
+    { everyMs: 1_000, timeoutMs: 120_000 },
+  );
+  await untilProtected();
+});
+
 test('the programs leave a node that loses its power, and do not come back when it boots', async () => {
   await logs.assertMoves(second, () => lab.kill(first));
   await lab.boot(first);
